@@ -183,7 +183,8 @@ internal sealed class ChangeLogTrimmer(
             $"the history lacked room within the last hour: {lost}",
             budget.Bytes < budget.BytesMax
                 ? MakeRoom
-                : $"if that recurs, raise --history-size from {size}, to an eighth of the store's quota at most");
+                : "this warning ends by itself. If it recurs while the store and its disk have room, raise "
+                    + $"--history-size from {size}, to an eighth of the store's quota at most");
     }
 
     private async Task<RpcStatus> StepAsync(CancellationToken cancellation)

@@ -12,6 +12,13 @@ internal static class LineChecks
     /// <summary>Prints what is wrong, and returns the exit code for that; null if the command can run.</summary>
     public static async Task<int?> ReportAsync(ParseResult flags)
     {
+        if (flags.Errors.Count > 0 && Systemd.IsService)
+        {
+            // Without the help page, because the status quotes the last line of a service that has failed.
+            await Console.Error.WriteLineAsync(string.Join(' ', flags.Errors.Select(static error => error.Message)));
+            return ExitCode.Usage;
+        }
+
         if (flags.Errors.Count > 0)
         {
             // System.CommandLine prints the errors, but would return 1 for them.

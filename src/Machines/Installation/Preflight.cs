@@ -2,10 +2,8 @@ using System.Net;
 using System.Net.NetworkInformation;
 using Keelson.Machines.Status;
 using Keelson.NodeAgent.Files;
-using Keelson.NodeAgent.Network.Cni;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Netlink;
-using Keelson.NodeAgent.Network.Routes;
-using Keelson.NodeAgent.Network.WireGuard;
 
 namespace Keelson.Machines.Installation;
 
@@ -65,14 +63,10 @@ internal sealed class Preflight(TimeProvider time)
     private static (IPNetwork Network, string Link, bool IsLocal)[] ReadRoutes()
     {
         using var kernel = new KernelNetwork();
-        Dictionary<int, string> links = kernel.Links.List().ToDictionary(link => link.Index, link => link.Name);
         return
         [
-            .. from route in kernel.Routes.List()
-               let link = links.GetValueOrDefault(route.Link)
-               where link is not null && route.Protocol != RouteWriter.Protocol && !PodInterfaces.IsName(link)
-                   && route.Protocol != DeviceWriter.Protocol
-               select (route.Destination, link, route.Gateway is null),
+            .. from each in OthersRoutes.Of(kernel.Routes.List(), kernel.Links.List())
+               select (each.Route.Destination, each.Link, each.Route.Gateway is null),
         ];
     }
 

@@ -1,6 +1,7 @@
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
+using Keelson.Objects.Credentials;
 
 namespace Keelson.Machines.Status;
 
@@ -34,6 +35,19 @@ internal static class CauseDiagnosis
         where same.Key != PortBehaviour.Reacts || same.Any(each => LacksOnlyTunnel(each, facts))
         select Describe(same.Key, Finding.List(same.Select(static each => each.Name)), same.First())
             .About(same.Select(static each => each.Name));
+
+    /// <summary>A cluster may work with wrong clocks, so they are only named beside a fault.</summary>
+    public static IEnumerable<Finding> OfClocks(IEnumerable<Finding> findings, MachineFacts facts) =>
+        from machine in facts.Machines
+        let skew = machine.Report?.Now - facts.Now ?? TimeSpan.Zero
+        where skew.Duration() > SigningRequest.Backdating
+            && findings.Any(static each => each.Severity == FindingSeverity.Fault)
+        select Finding.Warn(
+            Topic,
+            $"the clock of {machine.Name} is {TaskDiagnosis.AgeOf(skew.Duration())} "
+                + $"{(skew > TimeSpan.Zero ? "ahead of" : "behind")} this machine's, so tokens and certificates may be "
+                + "refused",
+            "run `timedatectl set-ntp true` on the machine whose time is wrong").About(machine.Name);
 
     /// <summary>Any other error of a machine that runs says itself what is wrong.</summary>
     private static bool LacksOnlyTunnel(SilentMachine silent, MachineFacts facts) => facts.Machines.Any(
@@ -72,8 +86,8 @@ internal static class CauseDiagnosis
             "there, `ip rule` shows the rule that selects it. Keep the pod range out of that table"),
         { Kind: CheckKinds.Overlap } => Finding.Warn(
             Topic,
-            $"on {names}, the link {suspect.Target} has the network {suspect.Detail}, in which pods have addresses",
-            "remove that link, or give it another network. Docker's networks often have such addresses"),
+            $"on {names}, the route to {suspect.Detail} on the link {suspect.Target} takes the packets for pods",
+            "remove that route, or give its link another network. Docker and VPN clients often make such routes"),
         { Kind: CheckKinds.Tracking } => Finding.Warn(
             Topic,
             $"on {names}, the kernel's table of connections is full",

@@ -98,6 +98,14 @@ internal sealed record CheckSubject(string Kind, string Topic)
             Failed = static (machines, server) => $"pods on {machines} resolve no name at {server}",
             Advice = $"let pods reach port 53 of that address through the machine's firewall. If they may, {Restart}",
         },
+        new(CheckKinds.FormerDns, "DNS")
+        {
+            Failed = static (machines, former) =>
+                $"pods that started earlier on {machines} still look for names in {former}, and find none",
+            Advice = "give those nodes their former --cluster-domain and --cluster-dns, or delete those pods, so that "
+                + "their successors get the new values",
+            ExplainedBy = [CheckKinds.Dns],
+        },
         new(CheckKinds.Service, "services")
         {
             Passed = "pods reach a Service on",
@@ -109,7 +117,8 @@ internal sealed record CheckSubject(string Kind, string Topic)
         {
             Passed = "a new one works on",
             Failed = static (machines, _) => $"a new Service does not work on {machines}, although older ones do",
-            Advice = $"the node does not write its rules: read its log, see that `nft` works there, and {Restart}",
+            Advice = "either the masters' news do not arrive, as when large packets are lost on the way, or the node "
+                + $"does not write its rules. Read its log, see that `nft` works there, and {Restart}",
             ExplainedBy = [CheckKinds.Service, CheckKinds.Link],
         },
         new(CheckKinds.NewName, "DNS")
@@ -144,6 +153,12 @@ internal sealed record CheckSubject(string Kind, string Topic)
             Advice = "a firewall there must forward what pods send to other networks. If it keeps them inside on "
                 + "purpose, let them reach TCP port 53 of one of those addresses",
             NeedsWitness = true,
+        },
+        new(CheckKinds.DefaultRoute, "way out")
+        {
+            Failed = static (machines, family) => $"pods on {machines} reach no other network over {family}",
+            Advice = "repair the machine's network settings or its DHCP client; `ip route` there shows what is left. "
+                + $"If the route was removed on purpose, {Restart}",
         },
         new(CheckKinds.NodePort, "node ports")
         {

@@ -28,8 +28,11 @@ internal static class MachineDiagnosis
     {
         { HeldBy: { } restorer } => [OfHold(restorer, facts).About(facts.OwnName)],
         { Verdict.StaysOut: true } => [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)],
-        _ => OfAll(facts),
+        _ => WithClocks(OfAll(facts), facts),
     };
+
+    private static Finding[] WithClocks(Finding[] findings, MachineFacts facts) =>
+        [.. findings, .. CauseDiagnosis.OfClocks(findings, facts)];
 
     private static Finding OfHold(string restorer, MachineFacts facts) => Finding.Error(
         OwnTopic,

@@ -30,6 +30,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>The peer URLs of the other members, as it knows them.</summary>
     public required IReadOnlyList<string> Peers { get; init; }
 
+    /// <summary>By its own clock; null if its release does not say.</summary>
+    public DateTimeOffset? Now { get; init; }
+
     public long DiskFreeBytes { get; init; }
 
     /// <summary>Those of its store in the last day.</summary>

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Nodes;
 using Keelson.NodeAgent.Cri;
@@ -42,9 +43,15 @@ internal sealed record OfflineFacts(DateTimeOffset? Since, IReadOnlyList<string>
             [var only] => $"1 pod runs: {only}",
             _ => $"{Pods.Count} pods run: {string.Join(", ", Pods)}",
         };
-        string advice = IsAutonomous
-            ? "this node is autonomous: it runs its last pods, and catches up by itself when a master responds"
-            : "after a boot, only static pods start before a master responds, unless the node is --autonomous";
+        string advice = this switch
+        {
+            { Reason: { } reason } when reason.Contains(
+                nameof(X509ChainStatusFlags.NotTimeValid), StringComparison.Ordinal) =>
+                "the master's certificate is not valid at this machine's time: compare the clocks of the two",
+            { IsAutonomous: true } =>
+                "this node is autonomous: it runs its last pods, and catches up by itself when a master responds",
+            _ => "after a boot, only static pods start before a master responds, unless the node is --autonomous",
+        };
         return Finding.Warn(Topic, $"{contact}; {pods}{(Reason is null ? "" : $". It has got: {Reason}")}", advice);
     }
 

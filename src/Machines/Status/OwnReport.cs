@@ -28,6 +28,7 @@ internal static class OwnReport
             Cluster = origin is null ? null : NameCluster(origin),
             ClusterBegan = origin?.Generation.Began ?? 0,
             Peers = OwnFiles.ListPeerUrls(directory),
+            Now = facts.Now,
             DiskFreeBytes = facts.DiskFreeBytes,
             Repairs = facts.Disk.RecentRepairs.Count,
             BackupLagSeconds = facts.ContinuousBackup?.Seconds,

@@ -33,6 +33,7 @@ internal static class CheckKinds
     public const string Folder = "folder";
     public const string Link = "link";
     public const string Dns = "dns";
+    public const string FormerDns = "formerDns";
     public const string Service = "service";
     public const string NewService = "newService";
     public const string NewName = "newName";
@@ -45,6 +46,7 @@ internal static class CheckKinds
     public const string Loss = "loss";
     public const string Resolvers = "resolvers";
     public const string Exit = "exit";
+    public const string DefaultRoute = "defaultRoute";
     public const string NodePort = "nodePort";
 
     // These name what may have caused another failure.

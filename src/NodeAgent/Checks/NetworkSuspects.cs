@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Keelson.Network.Firewalls;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Files;
+using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Network.Netlink;
 
 namespace Keelson.NodeAgent.Checks;
@@ -61,11 +62,8 @@ internal sealed class NetworkSuspects(AgentContext agent, CancellationToken canc
                select Suspect(CheckKinds.Forwarding, $"net/{setting}"),
             .. from table in pods.Select(kernel.Routes.FindOtherTable).OfType<int>().Distinct()
                select Suspect(CheckKinds.RoutingTable, $"{table}"),
-            .. from own in addresses
-               let subnet = new IPNetwork(own.Address, own.PrefixLength)
-               join link in links on own.Link equals link.Index
-               where link.IsUp && pods.Any(subnet.Contains)
-               select Suspect(CheckKinds.Overlap, link.Name) with { Detail = $"{subnet}" },
+            .. from each in OthersRoutes.Taking(pods, kernel.Routes.List(), links)
+               select Suspect(CheckKinds.Overlap, each.Link) with { Detail = $"{each.Route.Destination}" },
             .. IsTrackingFull() ? [Suspect(CheckKinds.Tracking, TrackedMax)] : (CheckResult[])[],
         ];
     }

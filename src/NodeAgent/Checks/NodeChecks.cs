@@ -1,7 +1,9 @@
 using System.Net;
+using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
 using Keelson.Network;
+using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
 using Keelson.NodeAgent.Network;
 using Keelson.NodeAgent.Runtime;
@@ -14,6 +16,7 @@ namespace Keelson.NodeAgent.Checks;
 internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNetwork? network) : IAsyncDisposable
 {
     private const int HttpPort = 80;
+    private const int HttpsPort = 443;
 
     private readonly SharedPost _post = new(agent, network);
     private readonly OutsideChecks _outside = new(network, agent.Time);
@@ -25,7 +28,9 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         TimeSpan.Zero,
         agent.Time));
 
-    private IPAddress? NameServer => Addresses.ParseAll(agent.Settings.ClusterDns).FirstOrDefault();
+    private ClusterNames? Names => DnsSettings.NamesOf(agent.Settings);
+
+    private IPEndPoint? Api => FindAddress(agent.Services?.Find("default", "kubernetes"), HttpsPort);
 
     /// <summary>Null for an unknown path.</summary>
     /// <exception cref="IOException">The runtime does not respond, or the agent is stopping.</exception>
@@ -75,6 +80,9 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     private static Task<CheckResult> Skip(string kind, string reason) =>
         Task.FromResult(CheckResult.Skip(kind, reason));
 
+    private static Task<CheckResult> ResolveAsync(PodCalls calls, ClusterNames names, IPEndPoint api) =>
+        calls.ResolveAsync(names.Server, names.OfService("default", "kubernetes"), api.Address);
+
     private async Task<CheckResult> TrySandboxAsync(CancellationToken cancellation)
     {
         try
@@ -117,11 +125,13 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
                where peer is not null && post.Echoes.Any(own => own.AddressFamily == peer.AddressFamily)
                select peer,
         ];
+        AddressFamily[] families = [.. post.Echoes.Select(static own => own.AddressFamily)];
         Task<CheckResult[]> resolvers = _outside.TryResolversAsync(cancellation);
         CheckResult[][] groups = await Task.WhenAll(
             Task.WhenAll([.. CallServices(calls), .. CallIngress(calls)]),
             Task.WhenAll([.. peers.Select(calls.ExchangeAsync), .. peers.Select(calls.SendDatagramsAsync)]),
-            _outside.TryExitAsync(calls, [.. post.Echoes.Select(static own => own.AddressFamily)]),
+            ResolveAsFormerlyAsync(calls, cancellation),
+            _outside.TryExitAsync(calls, families),
             network is { HasServices: true } && post.Echoes is [var first, ..]
                 ? new ServiceCensus(agent, network, calls).RunAsync(first.Address.Family, cancellation)
                 : Task.FromResult<CheckResult[]>([]),
@@ -133,7 +143,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
             ? await new NetworkSuspects(agent, cancellation)
                 .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
             : [];
-        return CheckPage.Of([.. results, .. await resolvers, .. suspects]);
+        return CheckPage.Of([.. results, .. _outside.FindLostRoutes(families), .. await resolvers, .. suspects]);
     }
 
     /// <summary>Uses a Service that a master has just created for this check.</summary>
@@ -150,30 +160,38 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         CheckResult call = await calls.AwaitServiceAsync(service);
 
         // The name comes second, because a name server in a pod would remember that it was unknown.
-        string whole = $"{name}.{WellKnown.CheckNamespace}.svc.{agent.Settings.ClusterDomain}";
-        return call.Outcome == CheckOutcome.Passed && NameServer is { } server
-            ? CheckPage.Of(call, await calls.AwaitNameAsync(server, whole, service.Address))
+        return call.Outcome == CheckOutcome.Passed && Names is { } names
+            ? CheckPage.Of(call, await calls.AwaitNameAsync(
+                names.Server, names.OfService(WellKnown.CheckNamespace, name), service.Address))
             : CheckPage.Of(call);
     }
 
     private Task<CheckResult>[] CallServices(PodCalls calls)
     {
-        const int HttpsPort = 443;
-        if (FindAddress(agent.Services?.Find("default", "kubernetes"), HttpsPort) is not { } api)
+        if (Api is not { } api)
         {
             return [Task.FromResult(CheckResult.Of(CheckKinds.Service, "default/kubernetes", "it does not exist"))];
         }
 
         return
         [
-            NameServer is { } server
-                ? calls.ResolveAsync(server, $"kubernetes.default.svc.{agent.Settings.ClusterDomain}", api.Address)
+            Names is { } names
+                ? ResolveAsync(calls, names, api)
                 : Skip(CheckKinds.Dns, "pods get no name server of the cluster"),
             network is { HasServices: true }
                 ? calls.CallApiAsync(api)
                 : Skip(CheckKinds.Service, "Keelson does not provide them"),
         ];
     }
+
+    /// <summary>A running pod keeps the name server and the domain that the node had when the pod started.</summary>
+    private async Task<CheckResult[]> ResolveAsFormerlyAsync(PodCalls calls, CancellationToken cancellation) =>
+        Api is not { } api ? [] : await Task.WhenAll(
+            (await agent.Runtime.ListPodSandboxAsync("", cancellation))
+                .Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Names)
+                .OfType<ClusterNames>().Where(former => former != Names).Distinct()
+                .Select(async former =>
+                    await ResolveAsync(calls, former, api) with { Kind = CheckKinds.FormerDns, Target = $"{former}" }));
 
     /// <summary>Calls the controller's Service, and this machine's port if a pod of the controller has that.</summary>
     private IEnumerable<Task<CheckResult>> CallIngress(PodCalls calls)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using Keelson.NodeAgent.Network;
@@ -18,6 +19,8 @@ internal sealed class OutsideChecks(NodeNetwork? network, TimeProvider time)
     /// <summary>Such an address may be a cloud's metadata service, from which pods are kept on purpose.</summary>
     private static readonly IPNetwork LinkLocal = IPNetwork.Parse("169.254.0.0/16");
 
+    /// <summary>The families in which the machine has had a default route since the agent's start.</summary>
+    private ImmutableHashSet<AddressFamily> _routed = network is null ? [] : [.. ListRoutedFamilies()];
     private volatile bool _hasGotOut;
 
     public async Task<CheckResult[]> TryResolversAsync(CancellationToken cancellation)
@@ -56,6 +59,28 @@ internal sealed class OutsideChecks(NodeNetwork? network, TimeProvider time)
         }
 
         return [_hasGotOut ? result : result with { Outcome = CheckOutcome.Skipped }];
+    }
+
+    /// <summary>Without that route, neither a machine nor its pods get further than the neighbours.</summary>
+    /// <param name="families">Those in which pods have addresses.</param>
+    public IEnumerable<CheckResult> FindLostRoutes(IReadOnlyList<AddressFamily> families)
+    {
+        AddressFamily[] present = families.Count > 0 ? ListRoutedFamilies() : [];
+        ImmutableInterlocked.Update(ref _routed, known => known.Union(present));
+        return from family in _routed.Intersect(families).Except(present)
+               let name = family == AddressFamily.InterNetwork ? "IPv4" : "IPv6"
+               select CheckResult.Of(CheckKinds.DefaultRoute, name, "their machine has lost its default route");
+    }
+
+    private static AddressFamily[] ListRoutedFamilies()
+    {
+        using var kernel = new KernelNetwork();
+        return
+        [
+            .. from route in kernel.Routes.List()
+               where route.Destination.PrefixLength == 0
+               select route.Destination.BaseAddress.AddressFamily,
+        ];
     }
 
     private IPEndPoint[] ListPlaces(AddressFamily family)

@@ -1,3 +1,5 @@
+using System.Net;
+using Keelson.Base.Codec;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Values;
 
@@ -20,6 +22,12 @@ internal static class DnsSettings
         DnsConfig given = Limit(Wanted(pod, settings, node));
         return new DnsConfig(Checked(given.Servers), Checked(given.Searches), Checked(given.Options));
     }
+
+    /// <summary>Null if the node gives its pods no name server of the cluster.</summary>
+    public static ClusterNames? NamesOf(NodeSettings settings) =>
+        settings.ClusterDns is [var first, ..] && IPText.TryParse(first, out IPAddress? server)
+            ? new(settings.ClusterDomain, server)
+            : null;
 
     /// <summary>Reasons and messages of events about what the pod does not get.</summary>
     public static IEnumerable<(string Reason, string Message)> WarningsOf(
@@ -60,7 +68,7 @@ internal static class DnsSettings
             [.. all["options"].SelectMany(static words => words)]);
     }
 
-    private static bool UsesClusterDns(PodSpec spec) =>
+    public static bool UsesClusterDns(PodSpec spec) =>
         spec.DnsPolicy == "ClusterFirstWithHostNet" || (spec.DnsPolicy == "ClusterFirst" && !spec.HostNetwork);
 
     private static DnsConfig Wanted(Pod pod, NodeSettings settings, DnsConfig node)

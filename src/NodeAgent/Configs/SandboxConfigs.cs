@@ -35,6 +35,7 @@ internal static class SandboxConfigs
             [ContainerLabels.PodName] = pod.Metadata.Name,
             [ContainerLabels.PodNamespace] = pod.Metadata.Namespace,
             [ContainerLabels.PodUid] = pod.Metadata.Uid,
+            [ContainerLabels.Names] = DnsSettings.UsesClusterDns(pod.Spec) ? $"{DnsSettings.NamesOf(settings)}" : "",
         },
         Annotations = pod.Metadata.Annotations ?? [],
     };

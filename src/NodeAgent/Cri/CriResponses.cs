@@ -32,7 +32,10 @@ internal static class CriResponses
         && !error.Contains("RuntimeReady=false", StringComparison.Ordinal);
 
     public static RuntimeSandbox Of(PodSandbox message) =>
-        Of(message.Id, message.Metadata, message.State, message.CreatedAt);
+        Of(message.Id, message.Metadata, message.State, message.CreatedAt) with
+        {
+            Names = ClusterNames.Parse(LabelOf(message.Labels, ContainerLabels.Names)),
+        };
 
     public static RuntimeSandbox Of(PodSandboxStatus message)
     {

@@ -23,6 +23,9 @@ internal static class ContainerLabels
     /// <summary>The type of a main container of a Job, which has to end by itself too.</summary>
     public const string Task = "task";
 
+    /// <summary>Ours: the <see cref="ClusterNames"/> that a sandbox has got; empty if it has none.</summary>
+    public const string Names = "keelson/names";
+
     /// <summary>Ours: the image as the spec named it. Runtimes report another name of it, or its digest.</summary>
     public const string Image = "keelson/image";
 }

@@ -15,6 +15,9 @@ public sealed record RuntimeSandbox
 
     public DateTimeOffset CreatedAt { get; init; }
 
+    /// <summary>Null outside lists, and unless the pod is known to use the cluster's name server.</summary>
+    public ClusterNames? Names { get; init; }
+
     /// <summary>Empty in lists and for pods in the node's network.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 }

@@ -8,6 +8,7 @@ internal sealed partial class BrokenClusterTests
 {
     private const string Pods = "10.244.0.0/16";
     private const string Cut = "FAULT +pod network +pods cannot connect between";
+    private const string UnitFile = "/etc/systemd/system/keelson.service";
     private const string NoPod = "FAULT +new pods +no pod starts on m2";
 
     /// <summary>Runs a command in the network of the machine's web server.</summary>
@@ -56,8 +57,17 @@ internal sealed partial class BrokenClusterTests
                 "ip link del docker0",
                 $"{Cut} m2 and|from m2 to m3")
             {
-                Cause = "on m2, the link docker0 has the network",
+                Cause = "on m2, the route to .* on the link docker0",
             },
+            new("m2", "ip route add $(cut -d . -f 1-3 pod-m3).0/25 dev lo", "ip route flush dev lo proto boot", "FAULT")
+            {
+                Cause = "on m2, the route to .* on the link lo",
+            },
+            new(
+                "m2",
+                "ip route replace default via 10.0.0.1; keelson status >/dev/null; ip route del default",
+                "ip route add default via 10.0.0.1",
+                "FAULT +way out +pods on m2 .* lost its default route"),
             new(
                 "m2",
                 $"{InPod} ip route show default >route; {InPod} ip route del default",
@@ -81,6 +91,12 @@ internal sealed partial class BrokenClusterTests
                     + "| awk 'NR == 1 { print $2 }'); echo $file >limit; echo 1 >$file",
                 "echo max >$(cat limit)",
                 NoPod),
+            new(
+                "m2",
+                $"sed -i '/^ExecStart/s/$/ --max-pod=9/' {UnitFile}; systemctl daemon-reload; "
+                    + "systemctl restart keelson || { keelson status || true; } | grep 'has ended with: .*--max-pod'",
+                $"sed -i 's/ --max-pod=9//' {UnitFile}; systemctl daemon-reload; systemctl restart keelson",
+                "FAULT +cause +Keelson has ended on m2"),
             new("m1", "kubectl delete node m3", "", "the Node was deleted: m3") { Restarts = "m3" },
         ],
         ["objects"] =

@@ -59,6 +59,23 @@ internal sealed partial class UpgradePageTests
         Assert.That(all[0].Try("keelson upgrade").Errors, Does.Contain("has failed").And.Contain(reason));
     }
 
+    /// <summary>New pods work with it, so only those that were running can tell.</summary>
+    [Test]
+    [Category("Slow")]
+    public void Release_WithAnotherDomain_IsTakenBack()
+    {
+        PageMachine master = SetUp("")[0];
+        master.Await("kubectl run web --image localhost/shell:1 --overrides '{\"spec\": {\"nodeName\": \"m2\"}}' "
+            + "--command -- sleep 9999");
+        master.Run("kubectl wait pod web --for condition=Ready");
+        Pack(master, "2.0.0", "set -- \"$@\" --cluster-domain other.local");
+
+        Assert.That(Follow(master, Upgrade).Errors, Does.Contain("on m2 still look for names in cluster.local"));
+
+        Assert.That(VersionOf(master), Is.EqualTo("1.0.0"));
+        master.Await("keelson status");
+    }
+
     /// <summary>Every machine is ready with it, so only the masters' checks can tell.</summary>
     [Test]
     [Category("Slow")]

@@ -54,6 +54,8 @@ internal sealed class CheckDiagnosisTests
     [TestCase(CheckKinds.Ingress, "Ingress")]
     [TestCase(CheckKinds.Pod, "pod network")]
     [TestCase(CheckKinds.Exit, "way out")]
+    [TestCase(CheckKinds.DefaultRoute, "way out")]
+    [TestCase(CheckKinds.FormerDns, "DNS")]
     [TestCase(CheckKinds.Access, "pods' access")]
     [TestCase(CheckKinds.Folder, "volumes")]
     [TestCase(CheckKinds.NewService, "services")]
