@@ -166,20 +166,9 @@ public static partial class KeelsonStoreExtensions
         try
         {
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lease.Lost);
-            var queue = new LockQueue(store, name, lease.Id);
-            while (!await queue.TryJoinAsync(options.Holder, lease.Id, linked.Token))
-            {
-                await Task.Delay(RetryDelays.UntilReady, options.TimeProvider, linked.Token);
-            }
-
-            if (waits)
-            {
-                await queue.WaitAsync(linked.Token);
-            }
-
-            held = queue.CreateRevision.Value != 0 && queue.IsFirst
-                ? new StoreLock(store, lease, queue)
-                : null;
+            held = waits
+                ? await LockLine.AcquireAsync(store, name, lease, options, linked.Token)
+                : await TryOnceAsync(store, name, lease, options, linked.Token);
         }
         catch (Exception exception) when (IsLeaseLost(exception, lease) && !cancellationToken.IsCancellationRequested)
         {
@@ -194,6 +183,14 @@ public static partial class KeelsonStoreExtensions
         }
 
         return held;
+    }
+
+    private static async ValueTask<StoreLock?> TryOnceAsync(
+        IKeelsonStore store, Bytes name, RenewedLease lease, StoreLockOptions options, CancellationToken cancellation)
+    {
+        var queue = new LockQueue(store, name);
+        LockPlace place = await queue.JoinAsync(lease.Id, options, reads: true, cancellation);
+        return queue.IsFirst(place) ? new StoreLock(store, lease, place, queue.Revision) : null;
     }
 
     private static bool IsLeaseLost(Exception exception, RenewedLease lease) => exception switch

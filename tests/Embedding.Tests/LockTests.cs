@@ -1,3 +1,4 @@
+using Keelson.Embedding.Tests.ScaleOut;
 using Keelson.Store;
 
 namespace Keelson.Embedding.Tests;
@@ -26,6 +27,34 @@ public sealed class LockTests : StoreFixture
         IEnumerable<long> tokens = entered.Select(static each => each.Token);
         Assert.That(tokens, Is.Ordered.And.Unique.And.All.GreaterThan(first.FencingToken.Value));
         Assert.That((Candidates("job"), Store.ListLeases().Count), Is.EqualTo((0, 0)));
+    }
+
+    [Test]
+    public async Task Acquire_ByHundredsInTwoPrograms_OfWhomSomeGiveUp_CostsEachOnlyAFewKeys()
+    {
+        const int Count = 300;
+        UnreliableStore[] programs = [new(Store), new(Store)];
+        using var impatience = new CancellationTokenSource();
+        List<long> tokens = [];
+        async Task WaitAsync(int number)
+        {
+            await using StoreLock held = await programs[number % 2].AcquireLockAsync(
+                "job", cancellationToken: number % 3 == 0 ? impatience.Token : default);
+            tokens.Add(held.FencingToken.Value);
+            Assert.That(Store.GetLockHolder("job")?.Key, Is.EqualTo(held.Key));
+        }
+
+        StoreLock first = await Store.AcquireLockAsync("job");
+        Task<Exception?>[] waiters = [.. Enumerable.Range(0, Count).Select(WaitAsync).Select(VirtualThread.CatchAsync)];
+        await WaitUntilAsync(() => Candidates("job") == Count + 1);
+        await impatience.CancelAsync();
+        await WaitUntilAsync(() => Candidates("job") == (Count * 2 / 3) + 1);
+        await first.DisposeAsync();
+
+        Exception?[] ends = await WithTimeoutAsync(Task.WhenAll(waiters));
+        Assert.That(ends.OfType<Exception>(), Has.All.InstanceOf<OperationCanceledException>());
+        Assert.That(tokens, Is.Ordered.And.Count.EqualTo(Count * 2 / 3));
+        Assert.That(programs.Select(static each => each.KeysGiven), Has.All.LessThan(Count * 5));
     }
 
     [Test]

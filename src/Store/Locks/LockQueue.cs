@@ -1,97 +1,90 @@
 using System.Text;
+using Keelson.Base;
 using Keelson.Base.Identity;
 using Keelson.Store.Mvcc;
 
 namespace Keelson.Store.Locks;
 
 /// <summary>
-/// One candidate's entry in the queue for a lock. Each candidate creates a key below the lock's name, and has the lock
-/// when all keys that were created before are gone. Keys are named as in etcd's clients (client/v3/concurrency/mutex.go
-/// and election.go), so that programs in other languages can join the same queue.
+/// The candidates for a lock as of one revision. Each creates a key below the lock's name, and has the lock when all
+/// keys that were created before are gone. Keys are named as in etcd's clients (client/v3/concurrency/mutex.go and
+/// election.go), so that programs in other languages can join the same queue. One caller at a time may read or follow
+/// it.
 /// </summary>
-internal sealed class LockQueue
+internal sealed class LockQueue(IKeelsonStore store, Bytes name)
 {
-    private readonly IKeelsonStore _store;
-    private readonly Bytes _name;
-    private readonly HashSet<Bytes> _ahead = [];
-    private Revision _read;
+    private readonly LinkedList<LockPlace> _order = [];
+    private readonly Dictionary<Bytes, LinkedListNode<LockPlace>> _nodes = [];
     private bool _readsValues;
 
-    public LockQueue(IKeelsonStore store, Bytes name, LeaseId lease)
-    {
-        _store = store;
-        _name = name;
-        Key = (byte[])[.. Below(name).Start.Span, .. Encoding.ASCII.GetBytes($"{lease.Value:x}")];
-    }
-
-    public Bytes Key { get; }
-
-    /// <summary>The revision that created the key; 0 if the key does not exist.</summary>
-    public Revision CreateRevision { get; private set; }
-
-    /// <summary>Whether all earlier candidates have left. Meaningless while <c>CreateRevision</c> is 0.</summary>
-    public bool IsFirst => _ahead.Count == 0;
-
     /// <summary>The revision as of which the queue is known.</summary>
-    public Revision Revision => _read;
+    public Revision Revision { get; private set; }
 
     public static bool IsCandidate(KeyValue found) => LockKey.Is(found.Key.Span, found.Lease.Value);
 
-    /// <summary>A lock's keys, without those of locks whose names begin with this one and a slash.</summary>
-    public static IEnumerable<KeyValue> Candidates(IEnumerable<KeyValue> found, Bytes name) =>
-        found.Where(each => !each.Key.Span[(name.Length + 1)..].Contains((byte)'/') && IsCandidate(each));
-
     public static KeyValue? FindHolder(RangeResult below, Bytes name) =>
-        Candidates(below.KeyValues, name).MinBy(static entry => entry.CreateRevision);
+        below.KeyValues.Where(each => IsCandidateFor(name, each)).MinBy(static each => each.CreateRevision);
 
     public static KeyRange Below(Bytes name) => KeyRange.Prefix((byte[])[.. name.Span, (byte)'/']);
 
-    /// <summary>False if the store is too busy, as when thousands join at once and each reads the queue.</summary>
-    public async ValueTask<bool> TryJoinAsync(Bytes holder, LeaseId lease, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await ReadAsync([Operation.Put(Key, holder, new PutOptions { Lease = lease })], cancellationToken);
-            return true;
-        }
-        catch (StoreException exception) when (exception.Error == StoreError.TooManyRequests)
-        {
-            return false;
-        }
-    }
+    public bool IsFirst(LockPlace place) => _order.First?.Value == place;
 
-    /// <summary>Waits until this candidate is first, or until its own key is gone.</summary>
-    public async ValueTask WaitAsync(CancellationToken cancellationToken)
+    /// <summary>Creates a candidate's key. It waits while the store is too busy, as when thousands join.</summary>
+    /// <param name="reads">Whether to read the queue too. If not, another caller may be following it meanwhile.</param>
+    public async ValueTask<LockPlace> JoinAsync(
+        LeaseId lease, StoreLockOptions options, bool reads, CancellationToken cancellation)
     {
-        while (CreateRevision.Value != 0 && !IsFirst)
+        Bytes key = (byte[])[.. Below(name).Start.Span, .. Encoding.ASCII.GetBytes($"{lease.Value:x}")];
+        Operation[] put = [Operation.Put(key, options.Holder, new PutOptions { Lease = lease })];
+        while (true)
         {
             try
             {
-                await FollowAsync(cancellationToken);
+                return new LockPlace(key, reads
+                    ? await ReadAsync(put, key, cancellation)
+                    : (await store.TransactAsync(new Transaction { Then = put }, cancellation)).Revision);
             }
-            catch (StoreException exception) when (exception.Error == StoreError.Compacted)
+            catch (StoreException exception) when (exception.Error == StoreError.TooManyRequests)
             {
-                await ReadAsync([], cancellationToken);
+                await Task.Delay(RetryDelays.UntilReady, options.TimeProvider, cancellation);
             }
         }
     }
 
-    private async ValueTask FollowAsync(CancellationToken cancellationToken)
+    /// <summary>Waits until a candidate is first, or until its key is gone. The queue must have been read.</summary>
+    public async ValueTask WaitAsync(LockPlace place, CancellationToken cancellation)
     {
-        await foreach (WatchBatch batch in _store.WatchAsync(
-            Below(_name), from: _read.Next(), cancellation: cancellationToken))
+        while (!IsDecided(place))
         {
-            foreach (WatchChange change in batch.Changes.Where(static change => !IsCandidate(change.KeyValue)))
+            try
             {
-                _ahead.Remove(change.KeyValue.Key);
-                if (change.KeyValue.Key == Key)
-                {
-                    CreateRevision = default;
-                }
+                await FollowAsync(place, cancellation);
+            }
+            catch (StoreException exception) when (exception.Error == StoreError.Compacted)
+            {
+                await ReadAsync([], place.Key, cancellation);
+            }
+        }
+    }
+
+    /// <summary>The keys of locks whose names begin with this one and a slash are not.</summary>
+    private static bool IsCandidateFor(Bytes name, KeyValue found) =>
+        !found.Key.Span[(name.Length + 1)..].Contains((byte)'/') && IsCandidate(found);
+
+    private bool IsDecided(LockPlace place) =>
+        Revision >= place.Created && (IsFirst(place) || _nodes.GetValueOrDefault(place.Key)?.Value != place);
+
+    private async ValueTask FollowAsync(LockPlace place, CancellationToken cancellation)
+    {
+        await foreach (WatchBatch batch in store.WatchAsync(Below(name), Revision.Next(), cancellation: cancellation))
+        {
+            foreach (WatchChange change in batch.Changes)
+            {
+                Apply(change.KeyValue);
             }
 
-            _read = batch.Revision;
-            if (IsFirst || CreateRevision.Value == 0)
+            Revision = batch.Revision;
+            if (IsDecided(place))
             {
                 return;
             }
@@ -99,24 +92,46 @@ internal sealed class LockQueue
     }
 
     /// <summary>Reads the queue in a transaction: other reads of a replicated store may be behind.</summary>
-    private async ValueTask ReadAsync(Operation[] before, CancellationToken cancellationToken)
+    /// <returns>The revision of that transaction.</returns>
+    private async ValueTask<Revision> ReadAsync(Operation[] before, Bytes own, CancellationToken cancellation)
     {
-        Operation read = Operation.Get(new RangeQuery { Keys = Below(_name), KeysOnly = !_readsValues });
-        TransactionResult result = await _store.TransactAsync(
-            new Transaction { Then = [.. before, read] }, cancellationToken);
-        if (!_readsValues && result.Results[^1].KeyValues.Any(each => each.Key == Key && each.Lease == default))
+        Operation read = Operation.Get(new RangeQuery { Keys = Below(name), KeysOnly = !_readsValues });
+        TransactionResult result = await store.TransactAsync(
+            new Transaction { Then = [.. before, read] }, cancellation);
+        if (!_readsValues && result.Results[^1].KeyValues.Any(each => each.Key == own && each.Lease == default))
         {
             // A server that omits leases with the values would make every candidate look like data.
             _readsValues = true;
-            await ReadAsync([], cancellationToken);
-            return;
+            await ReadAsync([], own, cancellation);
+            return result.Revision;
         }
 
-        KeyValue[] candidates = [.. Candidates(result.Results[^1].KeyValues, _name)];
-        CreateRevision = Array.Find(candidates, each => each.Key == Key)?.CreateRevision ?? default;
-        _ahead.Clear();
-        _ahead.UnionWith(
-            candidates.Where(each => each.CreateRevision < CreateRevision).Select(static each => each.Key));
-        _read = result.Revision;
+        _order.Clear();
+        _nodes.Clear();
+        foreach (KeyValue found in result.Results[^1].KeyValues.OrderBy(static each => each.CreateRevision))
+        {
+            Apply(found);
+        }
+
+        return Revision = result.Revision;
+    }
+
+    /// <summary>A candidate keeps its place if it writes its key again, as the leader of an election may.</summary>
+    private void Apply(KeyValue found)
+    {
+        if (IsCandidateFor(name, found))
+        {
+            if (!_nodes.ContainsKey(found.Key))
+            {
+                _nodes[found.Key] = _order.AddLast(new LockPlace(found.Key, found.CreateRevision));
+            }
+        }
+        else if (_nodes.Remove(found.Key, out LinkedListNode<LockPlace>? node))
+        {
+            _order.Remove(node);
+        }
     }
 }
+
+/// <summary>A candidate's key, and the revision that created it.</summary>
+internal sealed record LockPlace(Bytes Key, Revision Created);

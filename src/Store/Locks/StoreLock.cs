@@ -11,14 +11,14 @@ public sealed class StoreLock : IAsyncDisposable
     private readonly CancellationTokenSource _lost;
     private readonly CancellationTokenSource _ended;
 
-    internal StoreLock(IKeelsonStore store, RenewedLease lease, LockQueue queue)
+    internal StoreLock(IKeelsonStore store, RenewedLease lease, LockPlace place, Revision held)
     {
         _lease = lease;
-        Key = queue.Key;
-        FencingToken = queue.CreateRevision;
+        Key = place.Key;
+        FencingToken = place.Created;
         _lost = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost);
         _ended = CancellationTokenSource.CreateLinkedTokenSource(lease.Lost);
-        _ = WatchAsync(store, queue.Revision);
+        _ = WatchAsync(store, held);
     }
 
     /// <summary>The key that stands for this holder.</summary>

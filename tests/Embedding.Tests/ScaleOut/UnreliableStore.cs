@@ -10,6 +10,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
     private int _responsesToLose;
     private int _refused;
     private int _transactions;
+    private int _keysGiven;
 
     /// <summary>Calls time out, and watches wait.</summary>
     public bool IsCut { get; set; }
@@ -31,6 +32,9 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
 
     /// <summary>How many transactions the store has answered.</summary>
     public int Transactions => Volatile.Read(ref _transactions);
+
+    /// <summary>How many keys its transactions and watches have returned.</summary>
+    public int KeysGiven => Volatile.Read(ref _keysGiven);
 
     public Revision Revision => store.Revision;
 
@@ -54,6 +58,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
 
         TransactionResult result = await Reached.TransactAsync(transaction, cancellationToken);
         Interlocked.Increment(ref _transactions);
+        Interlocked.Add(ref _keysGiven, result.Results.Sum(static each => each.KeyValues.Count));
         return Interlocked.Exchange(ref _responsesToLose, 0) == 0 ? result : throw Refuse();
     }
 
@@ -73,6 +78,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
                 }
 
                 from = batch.Revision.Next();
+                Interlocked.Add(ref _keysGiven, batch.Changes.Count);
                 yield return batch;
             }
 
