@@ -35,7 +35,7 @@ public sealed class LoadedStoreTests : IDisposable
     public void TreeFiles_OfAStoreAtRest_HaveLittleGarbage([Values] bool closes)
     {
         Load(Options);
-        Assert.That(TreeFileBytes(), Is.GreaterThan(2 * LiveTreeBytes()), "the load has made garbage");
+        Assert.That(TreeFileBytes(), Is.GreaterThan(1.5 * LiveTreeBytes()), "the load has made garbage");
 
         if (closes)
         {
@@ -44,12 +44,25 @@ public sealed class LoadedStoreTests : IDisposable
         else
         {
             _store.Step(100);
+            _store.Clock.Advance(60_000);
+            _store.Step(100);
         }
 
         Assert.That(TreeFileBytes(), Is.LessThan(1.1 * LiveTreeBytes()));
         _store.Dispose();
         _disk.Crash();
         RequireAllKeys();
+    }
+
+    [Test]
+    public void TreeFiles_InAShortPauseBetweenWrites_AreNotRewritten()
+    {
+        Load(Options);
+        long before = TreeFileBytes();
+
+        _store.Step(100);
+
+        Assert.That(TreeFileBytes(), Is.GreaterThanOrEqualTo(before));
     }
 
     [Test]

@@ -13,6 +13,11 @@ namespace Keelson.Store.Host.Maintenance;
 /// <summary>The store's background work: checkpoints, log segments, space reclaim and cache eviction.</summary>
 internal sealed class MaintenanceLoop
 {
+    /// <summary>
+    /// A store rests this long before its tree is rewritten. Two rounds can also fall between two writes of a load.
+    /// </summary>
+    private const long RestMilliseconds = 5000;
+
     /// <summary>The apply thread handles a checkpoint request within a batch.</summary>
     private static readonly TimeSpan CheckpointPoll = TimeSpan.FromMilliseconds(1);
 
@@ -47,6 +52,7 @@ internal sealed class MaintenanceLoop
     private bool _isIdle;
     private bool _hasReclaimed;
     private CheckpointStart? _started;
+    private long _changedAt;
     private bool _requested;
     private bool _mayHaveDamagedFiles = true;
 
@@ -370,20 +376,22 @@ internal sealed class MaintenanceLoop
     private bool TrySleep()
     {
         StoreState state = _apply.State;
-        _isIdle = ReferenceEquals(_lastState, state) && _apply.Trimming.TrimmedTo == state.CompactRevision
+        bool isUnchanged = ReferenceEquals(_lastState, state);
+        _changedAt = isUnchanged ? _changedAt : Clock.MonotonicMilliseconds;
+        _isIdle = isUnchanged && _apply.Trimming.TrimmedTo == state.CompactRevision
             && !_hasReclaimed && !_pass.IsRunning && !_limits.IsCheckpointDue
             && !_reserve.IsLow && !_recovery.IsBusy && !_segments.IsOutOfSpace;
         _lastState = state;
-        _isAsleep = _isIdle && _parts.Tuning.SleepsWhenIdle && !_reclaimer.AwaitsCheckpoints && !BeginsPass(state);
+        _isAsleep = _isIdle && _parts.Tuning.SleepsWhenIdle && !_reclaimer.AwaitsCheckpoints && !AwaitsPass(state);
         Interlocked.MemoryBarrier();
         return _isAsleep && ReferenceEquals(_apply.State, state);
     }
 
     /// <summary>
     /// Regular maintenance skips whatever is newer than the last checkpoint and waits for the next one. An idle store
-    /// may get no write, and so no checkpoint, for a long time.
+    /// may get no write, and so no checkpoint, for a long time. So this begins a pass, or waits for its time.
     /// </summary>
-    private bool BeginsPass(StoreState state)
+    private bool AwaitsPass(StoreState state)
     {
         long garbageMin = Math.Max(_sizes.Value.InUseBytes, _parts.History.Options.SegmentBytesMax / GarbageDivisor);
         bool hasGarbage = _sizes.Value.OnDiskBytes - _sizes.Value.InUseBytes > garbageMin;
@@ -392,10 +400,14 @@ internal sealed class MaintenanceLoop
             return false;
         }
 
-        // The pages that the last batch has replaced keep their files until the next batch ends.
-        WantBatch();
-        _lastPass = state.Revision;
-        _pass.Request();
+        if (hasGarbage || Clock.MonotonicMilliseconds - _changedAt >= RestMilliseconds)
+        {
+            // The pages that the last batch has replaced keep their files until the next batch ends.
+            WantBatch();
+            _lastPass = state.Revision;
+            _pass.Request();
+        }
+
         return true;
     }
 
