@@ -180,7 +180,8 @@ internal sealed class MaintenanceLoop
     {
         _requested = true;
         IReadOnlySet<int> sparse = _reclaimer.SparseTreeSegments(_pass.IsRunning);
-        if (sparse.Count > 0)
+        // Other stores free the emptied files with their later checkpoints.
+        if (sparse.Count > 0 && _parts.Tuning.SleepsWhenIdle)
         {
             _pass.NoteMovedPages();
         }
