@@ -30,7 +30,7 @@ internal sealed class Site(DirectoryInfo folder, KeelsonConnection connection, P
         string text = kind switch
         {
             "server" => $"Endpoints={url};Timeout=00:01:00",
-            "replica" => $"Directory={data};Replicas=1;Ordinal=0;Address={url}",
+            "replica" => $"Directory={data};Replicas=1;Ordinal=0;Address=http://127.{{n}}.0.1:{new Uri(url).Port}",
             _ => $"Directory={data}",
         };
         return new Site(folder, await KeelsonConnection.OpenAsync(text), server);
