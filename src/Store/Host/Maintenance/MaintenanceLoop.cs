@@ -378,7 +378,11 @@ internal sealed class MaintenanceLoop
     {
         StoreState state = _apply.State;
         bool isUnchanged = ReferenceEquals(_lastState, state);
-        _changedAt = isUnchanged ? _changedAt : Clock.MonotonicMilliseconds;
+        if (!isUnchanged)
+        {
+            _changedAt = Clock.MonotonicMilliseconds;
+        }
+
         _isIdle = isUnchanged && _apply.Trimming.TrimmedTo == state.CompactRevision
             && !_hasReclaimed && !_pass.IsRunning && !_limits.IsCheckpointDue
             && !_reserve.IsLow && !_recovery.IsBusy && !_segments.IsOutOfSpace;
