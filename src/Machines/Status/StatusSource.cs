@@ -134,9 +134,8 @@ internal sealed class StatusSource(
         CheckFacts? checks = await check(facts, startsSandboxes);
         if (startsSandboxes && checks is not null)
         {
-            bool hasFailed = checks.Nodes.SelectMany(static node => node.Results)
-                .Any(static each => each is
-                    { Kind: CheckKinds.Sandbox or CheckKinds.Folder, Outcome: CheckOutcome.Failed });
+            bool hasFailed = checks.Nodes.SelectMany(static node => node.Results).Any(static each =>
+                each is { Kind: CheckKinds.Sandbox or CheckKinds.Folder, Outcome: CheckOutcome.Failed });
             _sandboxes = new(hasFailed, time.GetTimestamp());
         }
 
