@@ -6,7 +6,8 @@ namespace Keelson.Processes;
 /// <summary>A running program whose output is read by lines. Disposing kills it.</summary>
 public class ChildProcess : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    /// <summary>Beside the machines of another suite, a program may get a tenth of a processor.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly Process _process;
     private readonly Action<string, bool>? _reader;

@@ -31,6 +31,9 @@ internal sealed class SmallDiskStore : IAsyncDisposable
         MaintenanceInterval = TimeSpan.FromMilliseconds(2),
     };
 
+    /// <summary>It is random, because values that compress would not fill the disk.</summary>
+    private static readonly Bytes Value = CreateValue();
+
     private Exception? _failure;
 
     public SmallDiskStore()
@@ -70,10 +73,7 @@ internal sealed class SmallDiskStore : IAsyncDisposable
     {
         var request = new ProtoBuffer();
         var options = new PutOptions { Lease = new LeaseId(lease) };
-        // Values that compress would not fill the disk.
-        byte[] value = new byte[ValueBytes];
-        new SeededRandom(3).Fill(value);
-        RequestEncoder.Put(request, key, new Bytes(value), options);
+        RequestEncoder.Put(request, key, Value, options);
         return await ProposeAsync(RequestKind.Put, request);
     }
 
@@ -106,6 +106,13 @@ internal sealed class SmallDiskStore : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => Engine.DisposeAsync();
+
+    private static byte[] CreateValue()
+    {
+        byte[] value = new byte[ValueBytes];
+        new SeededRandom(3).Fill(value);
+        return value;
+    }
 
     private StoreEngine Open()
     {
