@@ -258,6 +258,16 @@ internal sealed class StoreCommandTests
         Assert.That(await process.WaitForExitAsync(), Is.Zero, process.Text);
     }
 
+    // The status quotes the last line of a service that has failed.
+    [Test]
+    public async Task WrongFlag_UnderSystemd_IsNotFollowedByTheHelp()
+    {
+        using KeelsonProcess process = KeelsonProcess.StartWrapped(
+            "env", [$"NOTIFY_SOCKET={_directory}/nobody", .. KeelsonProcess.Program, "node", "--max-pod=9"]);
+        Assert.That(await process.WaitForExitAsync(), Is.EqualTo(2), process.Text);
+        Assert.That(process.Text.Trim().Split('\n'), Has.One.Items.And.All.Contains("--max-pod=9"));
+    }
+
     [Test]
     public async Task Store_OnAPortInUse_ExitsOne()
     {

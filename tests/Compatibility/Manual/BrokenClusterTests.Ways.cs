@@ -94,7 +94,7 @@ internal sealed partial class BrokenClusterTests
             new(
                 "m2",
                 $"sed -i '/^ExecStart/s/$/ --max-pod=9/' {UnitFile}; systemctl daemon-reload; "
-                    + "systemctl restart keelson || { keelson status || true; } | grep 'has ended with: .*--max-pod'",
+                    + "systemctl restart keelson || true",
                 $"sed -i 's/ --max-pod=9//' {UnitFile}; systemctl daemon-reload; systemctl restart keelson",
                 "FAULT +cause +Keelson has ended on m2"),
             new("m1", "kubectl delete node m3", "", "the Node was deleted: m3") { Restarts = "m3" },

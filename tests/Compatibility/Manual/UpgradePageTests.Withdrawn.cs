@@ -114,13 +114,13 @@ internal sealed partial class UpgradePageTests
     [Category("Slow")]
     public void GoodRelease_Stays_WhereAServiceIsStoppedOrAMachineLeaves_InTheWatch()
     {
-        PageMachine[] all = SetUp("--master", "", "");
+        PageMachine[] all = SetUp("--master", "--master", "", "");
         Pack(all[0], "2.0.0");
         Follow(all[0], "keelson upgrade keelson_*.deb --soak 1s").RequireSuccess();
 
-        all[0].Run("keelson leave m2", "keelson leave m3");
-        all[3].Run("systemctl stop keelson");
-        Array.ForEach(all[1..], static each => each.Await("test $(systemctl is-active keelson) = inactive"));
+        all[0].Run("keelson leave m3", "keelson leave m4");
+        all[4].Run("systemctl stop keelson");
+        Array.ForEach(all[2..], static each => each.Await("test $(systemctl is-active keelson) = inactive"));
 
         // Each guard looks twice meanwhile.
         all[0].Run("sleep 30");
