@@ -33,7 +33,7 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
     /// <summary>How many transactions the store has answered.</summary>
     public int Transactions => Volatile.Read(ref _transactions);
 
-    /// <summary>How many keys its transactions and watches have returned.</summary>
+    /// <summary>How many keys its reads, transactions and watches have returned.</summary>
     public int KeysGiven => Volatile.Read(ref _keysGiven);
 
     public Revision Revision => store.Revision;
@@ -90,8 +90,12 @@ internal sealed class UnreliableStore(IKeelsonStore store) : IKeelsonStore, IMea
         }
     }
 
-    public ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default) =>
-        Reached.RangeAsync(query, cancellationToken);
+    public async ValueTask<RangeResult> RangeAsync(RangeQuery query, CancellationToken cancellationToken = default)
+    {
+        RangeResult result = await Reached.RangeAsync(query, cancellationToken);
+        Interlocked.Add(ref _keysGiven, result.KeyValues.Count);
+        return result;
+    }
 
     public ValueTask<LeaseGrant> GrantLeaseAsync(
         TimeSpan timeToLive, LeaseId id = default, CancellationToken cancellationToken = default) =>

@@ -90,9 +90,10 @@ internal sealed class QueryCursor<T>(QueryPlan<T> plan, QueryPlace? place)
 
         // With a filter, only a further item that passes it shows that the page is not the last.
         bool looksAhead = plan.Filter is not null && _passed + size < plan.Taken;
-        while (true)
+        // How many rows a filter needs is not known. Reads that double cost at most twice as much as those rows.
+        for (long guess = size + 1L; ; guess = Math.Min(guess * 2, int.MaxValue))
         {
-            int wanted = plan.Filter is null && skipped == 0 ? size - hits.Count : NextSize;
+            int wanted = plan.Filter is null && skipped == 0 ? size - hits.Count : (int)Math.Min(guess, NextSize);
             RowPage page = await ReadFittingAsync(rest, Math.Max(wanted, 1), cancellation);
             foreach (QueryRow row in Amend?.Invoke(rest, page) ?? page.Rows)
             {
