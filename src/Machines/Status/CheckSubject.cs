@@ -117,8 +117,8 @@ internal sealed record CheckSubject(string Kind, string Topic)
         {
             Passed = "a new one works on",
             Failed = static (machines, _) => $"a new Service does not work on {machines}, although older ones do",
-            Advice = "either the masters' news do not arrive, as when large packets are lost on the way, or the node "
-                + $"does not write its rules. Read its log, see that `nft` works there, and {Restart}",
+            Advice = "either the masters' changes do not arrive, as when large packets are lost on the way, or the "
+                + $"node does not write its rules. Read its log, see that `nft` works there, and {Restart}",
             ExplainedBy = [CheckKinds.Service, CheckKinds.Link],
         },
         new(CheckKinds.NewName, "DNS")
