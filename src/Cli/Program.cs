@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Keelson.ApiServer;
 using Keelson.Cli.Commands;
+using Keelson.Machines.Support;
 using Keelson.NodeAgent.Network.Cni;
 using Keelson.Tools.Serving;
 using Keelson.Tools.Stores;
@@ -57,15 +58,9 @@ internal static class Program
             return await RunApiServerAsync(args, isUpstream);
         }
 
-        RootCommand root = CreateCommands();
-        int code = await RunAsync(root, args);
-        while (StopSignals.TakeRestart() is { } reason)
-        {
-            await Console.Error.WriteLineAsync($"starting again: {reason}");
-            code = await RunAsync(root, new MachineFlags(root).ForRestart(args));
-        }
-
-        return code;
+        return MachineFlags.ReadsFile(args) && Systemd.IsService
+            ? await RunServiceAsync(args)
+            : await RunAndRestartAsync(args);
     }
 
     public static RootCommand CreateCommands() => CommandEntry.RootOf(
@@ -138,13 +133,39 @@ internal static class Program
             // Without the help page, which would bury the error in the output of a test or a pod.
             return result.Errors.Count == 0
                 ? await CommandEntry.RunAsync(result)
-                : throw new FormatException(string.Join('\n', result.Errors.Select(static error => error.Message)));
+                : await LineChecks.ReportWithoutHelpAsync(result);
         }
         catch (FormatException exception)
         {
             await Console.Error.WriteLineAsync(exception.Message);
             return ExitCode.Usage;
         }
+    }
+
+    private static async Task<int> RunServiceAsync(string[] args)
+    {
+        using var errors = LastLine.Capture();
+        int code = await RunAndRestartAsync(args);
+        if (code != ExitCode.Success && !StopSignals.WasReceived && errors.Text is { } error)
+        {
+            await LastErrorNotice.TryPostAsync(
+                () => MachineFlags.FindDirectory(FlagSet.Parse(args[1..])), error, TimeProvider.System);
+        }
+
+        return code;
+    }
+
+    private static async Task<int> RunAndRestartAsync(string[] args)
+    {
+        RootCommand root = CreateCommands();
+        int code = await RunAsync(root, args);
+        while (StopSignals.TakeRestart() is { } reason)
+        {
+            await Console.Error.WriteLineAsync($"starting again: {reason}");
+            code = await RunAsync(root, new MachineFlags(root).ForRestart(args));
+        }
+
+        return code;
     }
 
     private static async Task<int> RunAsync(Command root, string[] args)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
 using Keelson.Client;
@@ -103,7 +104,7 @@ internal sealed class MachineService : INodeAdministration
     }
 
     /// <summary>Null where <see cref="Admin"/> is.</summary>
-    public Func<IReadOnlyList<string>>? ListTunnels { get; set; }
+    public NodeTunnels? Tunnels { get; set; }
 
     private MasterChecks Checks => new(RequireAdmin(), _name, _context.Time);
 
@@ -288,7 +289,8 @@ internal sealed class MachineService : INodeAdministration
         return report with
         {
             VoteObstacle = await vote,
-            Tunnels = ListTunnels?.Invoke(),
+            Tunnels = Tunnels?.ListNodes(),
+            ClosedTunnels = Tunnels?.ListClosed(),
             AwaitsEncryption = WantsEncryption && !SecretsKeyFile.Encrypts(_directory),
             UpgradeExclusion = _upgrades.Exclusion,
             Upgrade = _upgrades.Progress,

@@ -89,7 +89,7 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
     {
         _service?.Admin = master.Admin;
         _service?.Status.AddTo(master.Server.Meter);
-        _service?.ListTunnels = master.Server.Tunnels.ListNodes;
+        _service?.Tunnels = master.Server.Tunnels;
     }
 
     public Task WaitUntilSettledAsync(IKeyValueStore store, CancellationToken stop) =>

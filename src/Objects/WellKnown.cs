@@ -31,6 +31,7 @@ internal static class WellKnown
     public const string WireGuardKeysAnnotation = "node.keelson/wireguard-keys";
     public const string WireGuardRotationAnnotation = "node.keelson/wanted-wireguard-keys";
     public const string ClusterRangesAnnotation = "node.keelson/cluster-cidrs";
+    public const string LastErrorAnnotation = "node.keelson/last-error";
     public const string NetworkPluginAnnotation = "node.keelson/network-plugin";
     public const string UnusedNetworkPluginAnnotation = "node.keelson/unused-network-plugin";
 

@@ -15,8 +15,7 @@ internal static class LineChecks
         if (flags.Errors.Count > 0 && Systemd.IsService)
         {
             // Without the help page, because the status quotes the last line of a service that has failed.
-            await Console.Error.WriteLineAsync(string.Join(' ', flags.Errors.Select(static error => error.Message)));
-            return ExitCode.Usage;
+            return await ReportWithoutHelpAsync(flags);
         }
 
         if (flags.Errors.Count > 0)
@@ -41,6 +40,13 @@ internal static class LineChecks
         }
 
         return null;
+    }
+
+    /// <summary>Prints the errors of a command line in one line, and returns the exit code for them.</summary>
+    public static async Task<int> ReportWithoutHelpAsync(ParseResult flags)
+    {
+        await Console.Error.WriteLineAsync(string.Join(' ', flags.Errors.Select(static error => error.Message)));
+        return ExitCode.Usage;
     }
 
     /// <summary>A path that is empty, as from a shell's variable that is not set; null if there is none.</summary>

@@ -12,6 +12,9 @@ internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOn
     /// <summary>Some of the machines that gave no report.</summary>
     public IReadOnlyList<SilentMachine> Silent { get; init; } = [];
 
+    /// <summary>Only machines that gave no report are examined for this.</summary>
+    public IReadOnlyList<SharedAddress> SharedAddresses { get; init; } = [];
+
     public WaitingWork Waiting { get; init; } = WaitingWork.None;
 
     /// <summary>Those that have lasted.</summary>

@@ -35,6 +35,10 @@ internal sealed record SilentMachine(string Name, IPEndPoint Port, PortBehaviour
     }
 }
 
+/// <summary>A machine's address for which several devices answer.</summary>
+/// <param name="Holders">Their hardware addresses.</param>
+internal sealed record SharedAddress(string Machine, IPAddress Address, IReadOnlyList<string> Holders);
+
 internal enum PortBehaviour
 {
     Unreachable,

@@ -1,4 +1,3 @@
-using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
 using Keelson.Objects.Credentials;
@@ -8,7 +7,7 @@ namespace Keelson.Machines.Status;
 /// <summary>Says what may have caused the problems that other findings report.</summary>
 internal static class CauseDiagnosis
 {
-    private const string Topic = "cause";
+    public const string Topic = "cause";
 
     /// <summary>A node also lists suspects if a check has failed through another node's fault.</summary>
     /// <param name="findings">Those of the checks.</param>
@@ -29,13 +28,6 @@ internal static class CauseDiagnosis
                select finding.About(same);
     }
 
-    public static IEnumerable<Finding> OfSilence(IReadOnlyList<SilentMachine> machines, MachineFacts facts) =>
-        from machine in machines
-        group machine by machine.Behaviour into same
-        where same.Key != PortBehaviour.Reacts || same.Any(each => LacksOnlyTunnel(each, facts))
-        select Describe(same.Key, Finding.List(same.Select(static each => each.Name)), same.First())
-            .About(same.Select(static each => each.Name));
-
     /// <summary>A cluster may work with wrong clocks, so they are only named beside a fault.</summary>
     public static IEnumerable<Finding> OfClocks(IEnumerable<Finding> findings, MachineFacts facts) =>
         from machine in facts.Machines
@@ -48,31 +40,6 @@ internal static class CauseDiagnosis
                 + $"{(skew > TimeSpan.Zero ? "ahead of" : "behind")} this machine's, so tokens and certificates may be "
                 + "refused",
             "run `timedatectl set-ntp true` on the machine whose time is wrong").About(machine.Name);
-
-    /// <summary>Any other error of a machine that runs says itself what is wrong.</summary>
-    private static bool LacksOnlyTunnel(SilentMachine silent, MachineFacts facts) => facts.Machines.Any(
-        machine => machine.Name == silent.Name && machine.Role == MachineRole.Node
-            && (machine.IsDown || machine.Response.Error?.Kind == FailureKind.TimedOut));
-
-    private static Finding Describe(PortBehaviour behaviour, string names, SilentMachine first) => behaviour switch
-    {
-        PortBehaviour.Refuses => Finding.Error(
-            Topic,
-            $"Keelson has ended on {names}, or has not finished its start: {first.Port} refuses connections",
-            "there, `keelson status` says why. If it is well there, another device has its address"),
-        PortBehaviour.Hangs => Finding.Error(
-            Topic,
-            $"Keelson seems to hang on {names}: {first.Port} accepts connections, and does not respond",
-            "there, run `systemctl restart keelson`"),
-        PortBehaviour.Reacts => Finding.Warn(
-            Topic,
-            $"Keelson runs on {names}, but seems not to reach the masters",
-            "let it connect to the masters' API port; `keelson status` there shows what it gets"),
-        _ => Finding.Warn(
-            Topic,
-            $"{names} may be off or without a network: {first.Port} cannot be reached",
-            "check its power and its cable. A machine behind a router or a firewall may only have lost its line"),
-    };
 
     private static Finding? Describe(CheckResult suspect, string names, MachineFacts facts) => suspect switch
     {

@@ -33,7 +33,7 @@ internal static class CheckDiagnosis
             .. findings,
             .. WaitingDiagnosis.Of(checks, facts),
             .. CauseDiagnosis.OfNetwork(checks.Nodes, findings, facts),
-            .. CauseDiagnosis.OfSilence(checks.Silent, facts),
+            .. SilenceDiagnosis.Of(checks, facts),
             .. OfUntried(checks, facts),
         ];
     }

@@ -62,6 +62,7 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
         string[] partners = [.. byAsked[false].Take(NodeRound.PeersMax + 1 - asked.Length)];
         var services = new ServiceSurvey(facts, client, time);
         Task<SilentMachine[]> silent = SilenceSurvey.RunAsync(facts, time);
+        Task<SharedAddress[]> shared = SilenceSurvey.FindSharedAddressesAsync(facts, time);
         Task<Dictionary<string, CheckResult>> ports = services.TryNodePortAsync([.. asked, .. partners]);
         ReadyEndpoint[] endpoints = await services.ListEndpointsAsync();
         CheckedMachine[] nodes = await round.RunAsync(asked, partners);
@@ -77,6 +78,7 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
         {
             WantsIngress = MachineDirectory.ReadSettings(facts.Directory).HasIngress,
             Silent = await silent,
+            SharedAddresses = await shared,
             Waiting = waiting ?? WaitingWork.None,
             WrongEndpoints = await services.FindWrongEndpointsAsync(endpoints, nodes),
         };

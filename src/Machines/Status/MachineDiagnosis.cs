@@ -17,6 +17,9 @@ internal static class MachineDiagnosis
     /// <summary>The store keeps a reserve of 256 MiB, and stores no new objects in it.</summary>
     private const long DiskFreeMin = 512 << 20;
 
+    /// <summary>A node evicts pods when a twentieth is left.</summary>
+    private const int InodesLeftDivisor = 20;
+
     /// <summary>Warn in the last twelfth of a lifetime: nodes renew at the latest when a tenth is left.</summary>
     private const int ExpiryWarningDivisor = 12;
 
@@ -43,7 +46,7 @@ internal static class MachineDiagnosis
 
     private static Finding[] OfAll(MachineFacts facts) =>
     [
-        .. AboutOwn(facts, [.. OfMachine(facts), .. StoreDiagnosis.OfVerdict(facts)]),
+        .. AboutOwn(facts, [.. OfMachine(facts), .. OfRoom(facts), .. StoreDiagnosis.OfVerdict(facts)]),
         // What a master knows of a store that it is locked out of would only mislead.
         .. facts is { Store: { } store, IsLockedOut: false } ? StoreDiagnosis.Of(store, facts) : [],
         .. DiskDiagnosis.OfLosses(facts),
@@ -80,6 +83,7 @@ internal static class MachineDiagnosis
         Finding?[] all =
         [
             .. OfMachine(facts),
+            .. OfRoom(facts),
             DiskDiagnosis.OfData(facts.Disk, facts.Now, isAlone: facts.Machine is null),
             .. TaskDiagnosis.Of(facts),
             .. OfCertificates(facts),
@@ -179,13 +183,25 @@ internal static class MachineDiagnosis
         {
             yield return OfRuntime(error, facts);
         }
+    }
 
+    private static IEnumerable<Finding> OfRoom(MachineFacts facts)
+    {
+        const string Topic = OwnTopic;
         if (facts.DiskFreeBytes < DiskFreeMin)
         {
             yield return Finding.Warn(
                 Topic,
                 $"the disk of {facts.Directory} has only {HumanBytes.Format(facts.DiskFreeBytes)} left",
                 "make room on it, before pods are evicted and the store is full");
+        }
+
+        if (facts.Inodes.Free < facts.Inodes.All / InodesLeftDivisor)
+        {
+            yield return Finding.Warn(
+                Topic,
+                $"the disk of {facts.Directory} has only {facts.Inodes.Free} of its {facts.Inodes.All} inodes left",
+                "delete files on it, whatever their size: `du --inodes` finds folders with many");
         }
     }
 

@@ -23,6 +23,9 @@ internal sealed record MachineFacts
 
     public long DiskFreeBytes { get; init; } = long.MaxValue;
 
+    /// <summary>Those of the directory's file system; zeros if it has no fixed number.</summary>
+    public (long Free, long All) Inodes { get; init; }
+
     /// <summary>Whether systemd runs this directory.</summary>
     public bool IsInstalled { get; init; }
 

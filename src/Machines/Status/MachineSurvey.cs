@@ -9,6 +9,7 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Manifests;
 using Keelson.Hosting.Nodes;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.Objects;
@@ -54,6 +55,7 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
             Now = time.GetUtcNow(),
             Process = IsInside ? ProcessSurvey.Read(Environment.ProcessId) : ProcessSurvey.Find(directory),
             DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
+            Inodes = NativeFiles.InodesOf(directory),
             IsInstalled = DataDirectories.FindInstalled() == directory,
             StartArguments = [.. MachineLife.In(directory).Read().LastCommand ?? []],
             NewAddress = machine?.PreferredAddress is null || AddressChoice.IsOwn(machine.Address)

@@ -21,6 +21,9 @@ internal sealed record NodeFacts(string Name, string Version)
     /// <summary>Whether it has stopped reporting, and so cannot say why it is not ready.</summary>
     public bool IsSilent { get; init; }
 
+    /// <summary>What its process has left when it failed; null if it has run since.</summary>
+    public string? LastError { get; init; }
+
     public bool IsCordoned { get; init; }
 
     /// <summary>One that somebody has set to keep pods away, as KEY:EFFECT; null if it has none.</summary>
@@ -80,6 +83,7 @@ internal sealed record NodeFacts(string Name, string Version)
                    select item.Type,
             ],
             IsSilent = conditions.Exists(static each => each is { Type: "Ready", Status: "Unknown" }),
+            LastError = node.Metadata.Annotations?.GetValueOrDefault(WellKnown.LastErrorAnnotation),
             IsCordoned = node.Spec.Unschedulable,
             Taint = node.Spec.Taints?.Find(KeepsPodsAway) is { } taint ? $"{taint.Key}:{taint.Effect}" : null,
             IsNoEntrance = node.Metadata.Labels?.ContainsKey(WellKnown.NoBalancersLabel) == true,

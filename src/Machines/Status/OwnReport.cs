@@ -2,6 +2,7 @@ using Keelson.Base.Tasks;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.Hosting.Text;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Network.Routes;
 using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.StoreServer.Membership;
@@ -52,6 +53,7 @@ internal static class OwnReport
         Now = time.GetUtcNow(),
         Process = new ProcessFacts(Environment.ProcessId),
         DiskFreeBytes = DiskSpace.Of(directory).FreeBytes,
+        Inodes = NativeFiles.InodesOf(directory),
         ImageErrors = HintFile.ImageErrors.Read(directory),
         Troubles = Troubles.ReadAll(directory),
         VolumeFolder = VolumeFolder.Find(directory),

@@ -2,6 +2,7 @@ using System.Net;
 using Keelson.Base.Codec;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
+using Keelson.NodeAgent.Checks;
 
 namespace Keelson.Machines.Status;
 
@@ -25,5 +26,18 @@ internal static class SilenceSurvey
         return Task.WhenAll(
             masters.Concat(nodes).Where(static each => each.Port is not null).Take(MachinesMax)
                 .Select(each => SilentMachine.ExamineAsync(each.Name, each.Port!, time)));
+    }
+
+    public static async Task<SharedAddress[]> FindSharedAddressesAsync(MachineFacts facts, TimeProvider time)
+    {
+        IEnumerable<(string Name, IPAddress? Address)> silent =
+            from machine in facts.Machines
+            where machine is { Report: null, IsKubelet: false }
+            join node in facts.Nodes on machine.Name equals node.Name
+            select (node.Name, IPText.TryParse(node.Address, out IPAddress? address) ? address : null);
+        SharedAddress[] all = await Task.WhenAll(
+            silent.Where(static each => each.Address is not null).Take(MachinesMax).Select(async each =>
+                new SharedAddress(each.Name, each.Address!, await AddressProbe.FindHoldersAsync(each.Address!, time))));
+        return Array.FindAll(all, static each => each.Holders.Count > 1);
     }
 }

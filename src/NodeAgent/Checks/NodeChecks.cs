@@ -187,7 +187,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
     /// <summary>A running pod keeps the name server and the domain that the node had when the pod started.</summary>
     private async Task<CheckResult[]> ResolveAsFormerlyAsync(PodCalls calls, CancellationToken cancellation) =>
         Api is not { } api ? [] : await Task.WhenAll(
-            (await agent.Runtime.ListPodSandboxAsync("", cancellation))
+            (await new PodCensus(agent, cancellation).ListSandboxesAsync())
                 .Where(static sandbox => sandbox.IsReady).Select(static sandbox => sandbox.Names)
                 .OfType<ClusterNames>().Where(former => former != Names).Distinct()
                 .Select(async former =>

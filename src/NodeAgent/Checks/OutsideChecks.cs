@@ -72,22 +72,19 @@ internal sealed class OutsideChecks(NodeNetwork? network, TimeProvider time)
                select CheckResult.Of(CheckKinds.DefaultRoute, name, "their machine has lost its default route");
     }
 
-    private static AddressFamily[] ListRoutedFamilies()
+    private static List<Route> ListDefaultRoutes()
     {
         using var kernel = new KernelNetwork();
-        return
-        [
-            .. from route in kernel.Routes.List()
-               where route.Destination.PrefixLength == 0
-               select route.Destination.BaseAddress.AddressFamily,
-        ];
+        return kernel.Routes.List().FindAll(static route => route.Destination.PrefixLength == 0);
     }
+
+    private static AddressFamily[] ListRoutedFamilies() =>
+        [.. ListDefaultRoutes().Select(static route => route.Destination.BaseAddress.AddressFamily)];
 
     private IPEndPoint[] ListPlaces(AddressFamily family)
     {
         using var kernel = new KernelNetwork();
-        IEnumerable<IPAddress> routers = kernel.Routes.List().Where(static route => route.Destination.PrefixLength == 0)
-            .Select(static route => route.Gateway).OfType<IPAddress>();
+        IEnumerable<IPAddress> routers = ListDefaultRoutes().Select(static route => route.Gateway).OfType<IPAddress>();
         return
         [
             .. from address in routers.Concat(network?.Resolvers?.List().Select(static each => each.Address) ?? [])

@@ -25,19 +25,26 @@ internal sealed class PodCensus(AgentContext agent, CancellationToken cancellati
     /// <exception cref="RuntimeException">The runtime does not respond.</exception>
     public async Task<RunningPod[]> ListAsync()
     {
-        IReadOnlyList<RuntimeSandbox> sandboxes = await agent.Runtime.ListPodSandboxAsync("", cancellation);
+        RuntimeSandbox[] sandboxes = await ListSandboxesAsync();
         ILookup<string, RunningContainer> containers = (await agent.Runtime.ListContainersAsync("", cancellation))
             .Where(static each => each.IsRunning)
             .ToLookup(static each => each.PodUid, static each => new RunningContainer(each.Name, each.Id));
-        HashSet<string>? own = agent.Settings.KeepsFiles
-            ? [.. PodFolder.All(agent.Settings.DataDirectory).Select(static folder => folder.Uid)]
-            : null;
         return await Task.WhenAll(
             from sandbox in sandboxes
             where sandbox.IsReady || containers.Contains(sandbox.Pod.Uid)
-            where own?.Contains(sandbox.Pod.Uid) ?? sandbox.Pod.Uid != TrialSandbox.Uid
             group sandbox by sandbox.Pod.Uid into same
             select DescribeAsync(same.MaxBy(static each => each.Attempt)!, [.. containers[same.Key]]));
+    }
+
+    /// <summary>Without those of other agents.</summary>
+    /// <exception cref="RuntimeException">The runtime does not respond.</exception>
+    public async Task<RuntimeSandbox[]> ListSandboxesAsync()
+    {
+        IReadOnlyList<RuntimeSandbox> all = await agent.Runtime.ListPodSandboxAsync("", cancellation);
+        HashSet<string>? own = agent.Settings.KeepsFiles
+            ? [.. PodFolder.All(agent.Settings.DataDirectory).Select(static folder => folder.Uid)]
+            : null;
+        return [.. all.Where(sandbox => own?.Contains(sandbox.Pod.Uid) ?? sandbox.Pod.Uid != TrialSandbox.Uid)];
     }
 
     /// <summary>The pods of Keelson's own network that do not answer their node. Policies do not apply to it.</summary>

@@ -56,6 +56,7 @@ internal static class NodeObjects
         isChanged |= Set(annotations, CloudNames.ProvidedAddress, description.Cloud?.Address ?? "", mayBeEmpty: false);
         isChanged |= Set(
             annotations, WellKnown.AutonomousAnnotation, description.IsAutonomous ? "true" : "", mayBeEmpty: false);
+        isChanged |= annotations.Remove(WellKnown.LastErrorAnnotation);
         if (description.NetworkPlugins is { } plugins)
         {
             isChanged |= Set(annotations, WellKnown.NetworkPluginAnnotation, plugins.Used, mayBeEmpty: false);

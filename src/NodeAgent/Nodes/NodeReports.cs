@@ -219,6 +219,7 @@ internal sealed class NodeReports(AgentContext agent, NodeDescription descriptio
         string published = node.Metadata.Annotations?.GetValueOrDefault(ServingFingerprint.Annotation) ?? "";
         if ((Fingerprint?.Invoke() is { } fingerprint && fingerprint != published)
             || NodeStates.IsAutonomous(node) != description.IsAutonomous
+            || node.Metadata.Annotations?.ContainsKey(WellKnown.LastErrorAnnotation) == true
             || (FindNetworkPlugins() is { } plugins && plugins != NodePlugins.Of(node)))
         {
             node = await DescribeAsync(node, cancellation);

@@ -9,6 +9,7 @@ namespace Keelson.Rpc.Tunnels;
 internal sealed class TunnelSession : IDisposable
 {
     public const int StreamsMax = 4096;
+    public const string SilenceReason = "the other end does not respond";
 
     /// <summary>A stream that is not accepted within this time makes its tunnel suspect.</summary>
     private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(1);
@@ -138,7 +139,7 @@ internal sealed class TunnelSession : IDisposable
         }
         catch (TimeoutException)
         {
-            End("the other end does not respond");
+            End(SilenceReason);
         }
     }
 

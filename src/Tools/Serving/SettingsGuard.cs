@@ -1,4 +1,3 @@
-using System.Text;
 using Keelson.Base;
 using Keelson.Base.Tasks;
 using Keelson.Hosting.Local.Life;
@@ -31,12 +30,10 @@ internal sealed class SettingsGuard(string directory)
             return await run();
         }
 
-        using var errors = new LastLine(Console.Error);
-        Console.SetError(errors);
+        using var errors = LastLine.Capture();
         using var ended = new CancellationTokenSource();
         Task guarding = GuardAsync(trial, ended.Token);
         int code = await run();
-        Console.SetError(errors.Target);
         await ended.CancelAsync();
         await guarding.IgnoreCancellation();
         if (StopSignals.WasReceived)
@@ -134,19 +131,5 @@ internal sealed class SettingsGuard(string directory)
         {
             return exception.Message;
         }
-    }
-
-    /// <summary>A start that fails says why in its last line for people.</summary>
-    private sealed class LastLine(TextWriter target) : TextWriter
-    {
-        public TextWriter Target => target;
-
-        public string? Text { get; private set; }
-
-        public override Encoding Encoding => target.Encoding;
-
-        public override void Write(char value) => target.Write(value);
-
-        public override void WriteLine(string? value) => target.WriteLine(Text = value);
     }
 }

@@ -54,7 +54,7 @@ internal sealed class ConfigCommandTests
     }
 
     [Test]
-    [Category("Long")]
+    [Category("Slow")]
     public async Task Setting_ThatKeepsAMasterFromStarting_IsTakenBack()
     {
         using var machines = new LoopbackMachines();

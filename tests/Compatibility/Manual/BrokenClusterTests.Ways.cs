@@ -46,6 +46,13 @@ internal sealed partial class BrokenClusterTests
             Path($"ip saddr {Pods} meta length > 1300 drop", "full-size packets are lost between m2 and"),
             Path($"ip saddr {Pods} numgen inc mod 5 < 2 drop", "many packets of pods are lost between m2 and"),
             new(Lan, "ip link set m2 down", "ip link set m2 up", "cause +m2 may be off or without a network"),
+            new(
+                Lan,
+                "ip address add 10.0.0.2/24 dev lan; "
+                    + "nft 'add table netdev own; add chain netdev own c { type filter hook ingress device m2 "
+                    + "priority 0; }; add rule netdev own c meta protocol ip drop'",
+                "ip address del 10.0.0.2/24 dev lan; nft delete table netdev own",
+                "FAULT +cause +several devices answer for the address of m2"),
             Setting("ipv4.conf.eth0.forwarding", 0, 1, $"{Cut} m2 and") with { Cause = "on m2, forwarding is off" },
             new("m2", $"ip route add {Pods} via 10.0.0.254 table 52; ip rule add table 52", "ip rule del table 52", Cut)
             {
@@ -96,7 +103,7 @@ internal sealed partial class BrokenClusterTests
                 $"sed -i '/^ExecStart/s/$/ --max-pod=9/' {UnitFile}; systemctl daemon-reload; "
                     + "systemctl restart keelson || true",
                 $"sed -i 's/ --max-pod=9//' {UnitFile}; systemctl daemon-reload; systemctl restart keelson",
-                "FAULT +cause +Keelson has ended on m2"),
+                "FAULT +cause +Keelson has ended on m2 with: .*--max-pod=9"),
             new("m1", "kubectl delete node m3", "", "the Node was deleted: m3") { Restarts = "m3" },
         ],
         ["objects"] =

@@ -14,6 +14,7 @@ internal sealed class RestorePageTests : PageFixture
     /// <summary>The one restore on machines that runs for each change, so it has few machines and commands.</summary>
     [Test]
     [Category("System")]
+    [NonParallelizable]
     public void Restore_OfAnArchive_BringsItsObjectsBackOnBothMasters()
     {
         PageMachine[] all = SetUp("", "--master");

@@ -19,6 +19,7 @@ internal sealed partial class UpgradePageTests : PageFixture
     /// <summary>The one upgrade on machines that runs for each change.</summary>
     [Test]
     [Category("System")]
+    [NonParallelizable]
     public void LatestRelease_IsUpgradedToThisBuild_AndKeepsItsDataAndPods()
     {
         UpgradeLatestRelease(ReleasePrograms.WriteCurrent, static (all, _, result) =>

@@ -173,6 +173,7 @@ internal sealed class DiagnosisTests
         Case("unseen", Well with { Process = null }),
         Case("paused", Well with { Process = new(7, IsPaused: true) }, "FAULT*is paused*kill -CONT 7*"),
         Case("replaced", Well with { Process = new(7, IsReplaced: true) }, "WARN*was replaced*restart*"),
+        Case("inodes", Well with { Inodes = (4, 100) }, "WARN*only 4 of its 100 inodes left*"),
         Case("disk", Well with { DiskFreeBytes = 100_000_000 }, "WARN*only 100 MB left*"),
         Case("soon", Well with { Certificates = [Certificate(30)] }, "WARN*a.crt expires on 2030-07-01*-> renew"),
         Case("over", Well with { Certificates = [Certificate(0)] }, "FAULT*a.crt expired on 2030-06-01*-> renew"),

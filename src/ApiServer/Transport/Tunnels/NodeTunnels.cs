@@ -20,6 +20,9 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     /// <summary>The newest tunnel, and at most one before it, whose streams may go on.</summary>
     private readonly Dictionary<string, Held[]> _byNode = new(StringComparer.Ordinal);
 
+    /// <summary>The nodes whose last tunnel has ended while they still responded, as when their process ends.</summary>
+    private readonly HashSet<string> _closed = new(StringComparer.Ordinal);
+
     private volatile LocalNode? _own;
     private ITimer? _checks;
 
@@ -32,6 +35,15 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         }
     }
 
+    /// <inheritdoc cref="_closed"/>
+    public List<string> ListClosed()
+    {
+        lock (_lock)
+        {
+            return [.. _closed];
+        }
+    }
+
     /// <summary>Lets all masters reach the node in this process as if it had a tunnel.</summary>
     public void SetOwnNode(string name, TunnelConnector connect) => _own = new(name, connect);
 
@@ -41,7 +53,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     {
         using var session = new TunnelSession(connection, connect: null, time);
         Add(node, new Held(session, isTrusted));
-        await session.RunAsync(stop);
+        bool isClosed = await session.RunAsync(stop) != TunnelSession.SilenceReason && isTrusted();
         lock (_lock)
         {
             Held[] left = Array.FindAll(_byNode.GetValueOrDefault(node, []), held => held.Session != session);
@@ -49,9 +61,9 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             {
                 _byNode[node] = left;
             }
-            else
+            else if (_byNode.Remove(node) && isClosed)
             {
-                _byNode.Remove(node);
+                _closed.Add(node);
             }
         }
     }
@@ -106,6 +118,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         {
             _checks ??= StartChecks();
             earlier = _byNode.GetValueOrDefault(node, []);
+            _closed.Remove(node);
             _byNode[node] = [added, .. earlier.Take(1)];
         }
 
@@ -158,7 +171,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             }
             else if (Session.Silence > SilenceMax)
             {
-                Session.End("the other end is silent");
+                Session.End(TunnelSession.SilenceReason);
             }
             else if (Session.Silence > SilenceMax / 2)
             {

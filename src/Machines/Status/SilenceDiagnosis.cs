@@ -1,0 +1,106 @@
+using Keelson.Hosting.Local;
+using Keelson.Machines.Checks;
+
+namespace Keelson.Machines.Status;
+
+/// <summary>Says why machines give no report.</summary>
+internal static class SilenceDiagnosis
+{
+    private const string Topic = CauseDiagnosis.Topic;
+
+    /// <summary>Machines with the same cause share a line, which has the details of the first.</summary>
+    public static IEnumerable<Finding> Of(CheckFacts checks, MachineFacts facts)
+    {
+        // The best evidence comes first, and each machine gets only one cause.
+        Cause[] causes =
+        [
+            .. checks.SharedAddresses.Select(OfSharedAddress),
+            .. OfLastErrors(facts),
+            .. OfPeerPorts(facts),
+            .. checks.Silent.Where(each => each.Behaviour != PortBehaviour.Reacts || LacksOnlyTunnel(each.Name, facts))
+                .Select(OfPort),
+            .. OfTunnels(facts),
+        ];
+        return from cause in causes.DistinctBy(static each => each.Machine)
+               group cause by cause.Key into same
+               let names = same.Select(static each => each.Machine)
+               select same.First().Describe(Finding.List(names)).About(names);
+    }
+
+    private static Cause OfSharedAddress(SharedAddress shared) => new(shared.Machine, shared, name => Finding.Error(
+        Topic,
+        $"several devices answer for the address of {name}, {shared.Address}: {string.Join(", ", shared.Holders)}",
+        $"`ip link` on {name} shows which are its own. Give the other device another address"));
+
+    private static IEnumerable<Cause> OfLastErrors(MachineFacts facts) =>
+        from machine in facts.Machines
+        where machine.Report is null
+        join node in facts.Nodes on machine.Name equals node.Name
+        where node.LastError is not null
+        select new Cause(node.Name, node.LastError!, names => Finding.Error(
+            Topic,
+            $"Keelson has ended on {names} with: {node.LastError}",
+            "correct that there, and run `systemctl restart keelson`"));
+
+    private static IEnumerable<Cause> OfPeerPorts(MachineFacts facts) =>
+        from member in facts.Store is { IsExternal: false } store ? store.Members : []
+        where member.Error is { Kind: FailureKind.TimedOut or FailureKind.Other } && member.Url.Length > 0
+        where facts.Servers.Any(each => each is { Error: null, IsOwn: false } && facts.NameOf(each) == member.Name)
+        let port = new Uri(member.Url).Port
+        select new Cause(member.Name, port, names => Finding.Error(
+            Topic,
+            $"the API port of {names} responds, but its peer port {port} does not",
+            $"let the masters reach each other's TCP port {port} through their firewalls"));
+
+    /// <summary>Any other error of a machine that runs says itself what is wrong.</summary>
+    private static bool LacksOnlyTunnel(string name, MachineFacts facts) => facts.Machines.Any(
+        machine => machine.Name == name && machine.Role == MachineRole.Node
+            && (machine.IsDown || machine.Response.Error?.Kind == FailureKind.TimedOut));
+
+    private static Cause OfPort(SilentMachine silent) => new(silent.Name, silent.Behaviour, names =>
+        silent.Behaviour switch
+        {
+            PortBehaviour.Refuses => Finding.Error(
+                Topic,
+                $"Keelson has ended on {names}, or has not finished its start: {silent.Port} refuses connections",
+                "there, `keelson status` says why. If it is well there, another device has its address"),
+            PortBehaviour.Hangs => Finding.Error(
+                Topic,
+                $"Keelson seems to hang on {names}: {silent.Port} accepts connections, and does not respond",
+                "there, run `systemctl restart keelson`"),
+            PortBehaviour.Reacts => Finding.Warn(
+                Topic,
+                $"Keelson runs on {names}, but seems not to reach the masters",
+                "let it connect to the masters' API port; `keelson status` there shows what it gets"),
+            _ => Finding.Warn(
+                Topic,
+                $"{names} may be off or without a network: {silent.Port} cannot be reached",
+                "check its power and its cable. A machine behind a router or a firewall may only have lost its line"),
+        });
+
+    /// <summary>A node that may be behind a router is known only by its tunnel.</summary>
+    private static IEnumerable<Cause> OfTunnels(MachineFacts facts)
+    {
+        HashSet<string> closed = [.. facts.Machines.SelectMany(static master => master.Report?.ClosedTunnels ?? [])];
+        HashSet<string> open = [.. facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? [])];
+        return from machine in facts.Machines
+               where machine is { Role: MachineRole.Node, Report: null, IsKubelet: false }
+               join node in facts.Nodes on machine.Name equals node.Name
+               where node.DirectAddress is null && (node.Error is null || node.IsSilent) && !open.Contains(node.Name)
+               select OfTunnel(node.Name, closed.Contains(node.Name));
+    }
+
+    private static Cause OfTunnel(string node, bool isClosed) => new(node, isClosed, names => isClosed
+        ? Finding.Error(
+            Topic,
+            $"Keelson has ended on {names}, or has not finished its start: it has closed its tunnel",
+            "there, run `systemctl start keelson`; if that fails, `keelson status` there says why")
+        : Finding.Error(
+            Topic,
+            $"{names} does not reach the masters' API port, or is off or hangs: its tunnel is gone, and was not closed",
+            "check its power, its line, its router and its firewall; `keelson status` there shows what it gets"));
+
+    /// <param name="Key">Equal for machines that share a line.</param>
+    /// <param name="Describe">Takes their names.</param>
+    private sealed record Cause(string Machine, object Key, Func<string, Finding> Describe);
+}

@@ -1,0 +1,64 @@
+using System.Net;
+using Keelson.Machines.Checks;
+using Keelson.Machines.Status;
+
+namespace Keelson.Hosting.Tests.Status;
+
+/// <summary>Goal: a machine that gives no report gets one cause, which is the one with the best evidence.</summary>
+internal sealed class SilenceDiagnosisTests
+{
+    private static readonly IPAddress Address = IPAddress.Parse("10.0.0.5");
+    private static readonly CheckFacts Nothing = new([], []);
+    private static readonly CheckFacts Refusal =
+        Nothing with { Silent = [new("n1", new IPEndPoint(Address, 10250), PortBehaviour.Refuses)] };
+
+    [Test]
+    public void LastError_ReplacesTheRefusedPort() => Assert.That(
+        Diagnose(Refusal, Silent(static node => node with { LastError = "no such flag" })),
+        Is.EqualTo(["Keelson has ended on n1 with: no such flag"]));
+
+    [Test]
+    public void LastError_OfAMachineThatResponds_IsNoProblem()
+    {
+        MachineFacts facts = ClusterSample.Of("m1 n1");
+        facts = facts with { Nodes = [.. facts.Nodes.Select(static node => node with { LastError = "over" })] };
+        Assert.That(Diagnose(Nothing, facts), Is.Empty);
+    }
+
+    [Test]
+    public void SharedAddress_ReplacesTheRefusedPort() => Assert.That(
+        Diagnose(Refusal with { SharedAddresses = [new("n1", Address, ["a", "b"])] }, Silent(static node => node)),
+        Is.EqualTo(["several devices answer for the address of n1, 10.0.0.5: a, b"]));
+
+    [TestCase(true, "Keelson has ended on n1")]
+    [TestCase(false, "n1 does not reach the masters")]
+    public void HiddenNode_IsJudged_ByHowItsTunnelHasEnded(bool isClosed, string text) => Assert.That(
+        Diagnose(Nothing, Silent(static node => node with { HasWireGuard = true }, isClosed ? ["n1"] : [])).Single(),
+        Does.StartWith(text));
+
+    [TestCase(true, 1)]
+    [TestCase(false, 0)]
+    public void PeerPort_IsBlamed_OnlyIfTheApiResponds(bool responds, int count)
+    {
+        MachineFacts facts = ClusterSample.Of("m1 m2") with
+        {
+            Store = new([new("m1"), new("m2", ClusterSample.Silence.Error) { Url = "https://10.0.0.2:2380" }]),
+            Servers = [new("10.0.0.2:6443") { Error = responds ? null : ClusterSample.Silence.Error }],
+        };
+        Assert.That(
+            Diagnose(Nothing, facts),
+            Is.EqualTo(Enumerable.Repeat("the API port of m2 responds, but its peer port 2380 does not", count)));
+    }
+
+    private static string[] Diagnose(CheckFacts checks, MachineFacts facts) =>
+        [.. SilenceDiagnosis.Of(checks, facts).Select(static finding => finding.Text)];
+
+    /// <summary>n1 is silent.</summary>
+    private static MachineFacts Silent(Func<NodeFacts, NodeFacts> change, string[]? closedTunnels = null)
+    {
+        MachineFacts facts = ClusterSample.Of("m1 n1", report => report.Name == "n1"
+            ? ClusterSample.Silence
+            : new(report with { ClosedTunnels = closedTunnels }, null));
+        return facts with { Nodes = [facts.Nodes[0], change(facts.Nodes[1] with { Address = $"{Address}" })] };
+    }
+}
