@@ -45,6 +45,22 @@ internal sealed partial class PageStore
         }
     }
 
+    /// <summary>
+    /// Whether pages that the last batch has replaced keep a file that has no live page. They do so until the next
+    /// batch ends.
+    /// </summary>
+    public bool LastBatchKeepsAFile
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _replacedBefore.Exists(
+                    frame => FindLocked(_frames[frame].DiskSegment) is >= 0 and var at && _segments[at].LiveBytes == 0);
+            }
+        }
+    }
+
     /// <summary>Loads the segment table of the root record that the store starts from.</summary>
     public void LoadSegments(IReadOnlyList<TreeSegment> segments)
     {

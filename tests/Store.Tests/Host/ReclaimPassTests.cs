@@ -33,6 +33,7 @@ public sealed class ReclaimPassTests
 
             Assert.That(engine.IsReclaiming, Is.False);
             Assert.That(BytesOnDisk(), Is.LessThan(before / 2));
+            Assert.That(_disk.List().Count(static name => NumberedFile.Matches(name, "tree-")), Is.EqualTo(1));
             Assert.That(engine.ReadAll(), Is.EqualTo(expected));
 
             long after = BytesOnDisk();

@@ -87,7 +87,7 @@ internal sealed class MaintenanceLoop
         _isAsleep = parts.Tuning.SleepsWhenIdle;
     }
 
-    /// <summary>Requests an empty batch, which lets the history close its open segment.</summary>
+    /// <summary>Requests an empty batch, which closes the open history segment and frees replaced pages.</summary>
     public required Action WantBatch { get; init; }
 
     public required Scrubber Scrubber { get; init; }
@@ -222,7 +222,8 @@ internal sealed class MaintenanceLoop
 
     private void EndRound(bool found)
     {
-        if (_pass.IsRunning && _parts.History.RequestClose())
+        if (_pass.IsRunning
+            && (_parts.History.RequestClose() || (_parts.Pages.LastBatchKeepsAFile && _pass.TryAwaitBatch())))
         {
             WantBatch();
             found = true;
@@ -407,8 +408,6 @@ internal sealed class MaintenanceLoop
 
         if (hasGarbage || Clock.MonotonicMilliseconds - _changedAt >= RestMilliseconds)
         {
-            // The pages that the last batch has replaced keep their files until the next batch ends.
-            WantBatch();
             _lastPass = state.Revision;
             _pass.Request();
         }

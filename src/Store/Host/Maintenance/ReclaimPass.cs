@@ -23,6 +23,7 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     private volatile int _roundsLeft;
     private int _checkpointsLeft;
     private bool _hasMovedPages;
+    private bool _hasAwaitedBatch;
     private long _began;
 
     /// <summary>True from the start of a pass until its last round has ended.</summary>
@@ -47,6 +48,7 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
             Interlocked.Exchange(ref _requested, 0);
             // Only segments that are completely on disk can be copied.
             _checkpointsLeft = 1;
+            _hasAwaitedBatch = false;
             _began = Stopwatch.GetTimestamp();
         }
     }
@@ -55,6 +57,9 @@ internal sealed class ReclaimPass(IStoreObserver? observer)
     /// The next checkpoint empties tree segments. If it is the first of the pass, another round must free their files.
     /// </summary>
     public void NoteMovedPages() => _hasMovedPages |= _roundsLeft == RoundsMax;
+
+    /// <summary>True once in each pass: a member without a leader gets no batch, and must not go on waiting.</summary>
+    public bool TryAwaitBatch() => !Interlocked.Exchange(ref _hasAwaitedBatch, true);
 
     /// <summary>A checkpoint was written.</summary>
     public void Checkpointed() => _checkpointsLeft = Math.Max(0, _checkpointsLeft - 1);
