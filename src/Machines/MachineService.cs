@@ -290,7 +290,7 @@ internal sealed class MachineService : INodeAdministration
         {
             VoteObstacle = await vote,
             Tunnels = Tunnels?.ListNodes(),
-            ClosedTunnels = Tunnels?.ListClosed(),
+            TunnelLacks = Tunnels?.ListLacks(),
             AwaitsEncryption = WantsEncryption && !SecretsKeyFile.Encrypts(_directory),
             UpgradeExclusion = _upgrades.Exclusion,
             Upgrade = _upgrades.Progress,

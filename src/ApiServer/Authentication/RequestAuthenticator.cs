@@ -40,6 +40,9 @@ internal sealed class RequestAuthenticator(
 
     public required MachineGuard Machines { get; init; }
 
+    /// <summary>Gets the name of each node that shows an expired certificate.</summary>
+    public Action<string>? OnExpiredNode { get; init; }
+
     public async ValueTask<ApiResult<UserInfo>> IdentifyAsync(HttpContext http, CancellationToken cancellation)
     {
         long started = Stopwatch.GetTimestamp();
@@ -77,6 +80,11 @@ internal sealed class RequestAuthenticator(
                 ?? (path == RenewalPath || HealthPaths.IsProbe(path)
                     ? await Machines.CheckRenewalAsync(expired, cancellation)
                     : StatusErrors.Unauthorized);
+            if (refusal is not null && NodeUser.TryRead(expired, out string node))
+            {
+                OnExpiredNode?.Invoke(node);
+            }
+
             return Decide(expired, refusal, started);
         }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
 using Keelson.Client;
@@ -35,6 +36,7 @@ internal static class TimedQuery
         UnknownAuthorityException => FailureKind.UnknownAuthority,
         _ when MachineRegister.ProvesRemoval(exception) => FailureKind.Removed,
         ApiException { Code: 401 } => FailureKind.Unauthorized,
+        HttpRequestException { StatusCode: HttpStatusCode.Unauthorized } => FailureKind.Unauthorized,
         PeerRefusedException { Response.Version: PeerFrameLayout.RetiredVersion } => FailureKind.Unsupported,
         _ => KindOf(exception.InnerException),
     };

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Grpc.Core;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Cri;
 using Keelson.NodeAgent.Runtime;
@@ -45,6 +46,11 @@ internal static class ContainerRuntimes
         {
             await runtime.VersionAsync(deadline.Token);
             return null;
+        }
+        catch (RuntimeException exception)
+            when (exception.InnerException is RpcException { StatusCode: StatusCode.Unimplemented })
+        {
+            return new($"{PathOf(endpoint)} responds, but its CRI plugin is off", FailureKind.Unsupported);
         }
         catch (Exception exception) when (exception is RuntimeException or OperationCanceledException)
         {

@@ -21,6 +21,24 @@ internal static class EndpointTruth
                slice.Metadata.Namespace, service, slice.Metadata.Name, endpoint.Addresses![0], pod),
     ];
 
+    public static SliceFacts Describe(EndpointSlice slice) => new(
+        Read(slice),
+        slice.Metadata.OwnerReferences?.Find(static each => each.Kind == "Service") is { } owner
+            && !WellKnown.IsOfCheck(slice.Metadata.Namespace, slice.Metadata.Name)
+            ? $"{slice.Metadata.Namespace}/{owner.Name}"
+            : null,
+        IsEmpty: slice.Endpoints is null or []);
+
+    /// <summary>The controller keeps an empty slice for a Service whose selector matches no running pod.</summary>
+    public static string[] FindEmptyServices(IEnumerable<SliceFacts> slices) =>
+    [
+        .. from slice in slices
+           where slice.Owner is not null
+           group slice by slice.Owner into same
+           where same.All(static each => each.IsEmpty)
+           select same.Key,
+    ];
+
     /// <summary>
     /// Those at an address that no pod has, or another pod than they name. Of the API's own Service, also those that no
     /// API server has published.
@@ -43,3 +61,6 @@ internal static class EndpointTruth
 
 /// <param name="Pod">With its namespace; null if the endpoint names none.</param>
 internal sealed record ReadyEndpoint(string Namespace, string Service, string Slice, string Address, string? Pod);
+
+/// <param name="Owner">The Service for which the controller has written it, with its namespace; otherwise null.</param>
+internal sealed record SliceFacts(ReadyEndpoint[] Ready, string? Owner, bool IsEmpty);

@@ -30,7 +30,8 @@ internal sealed class PodAccess(ApiClient admin, TimeProvider time)
         }
 
         (_, error) = await TimedQuery.RunAsync(CheckPages.Patience, time, end => CallAsync(server, given, end));
-        return CheckResult.Of(CheckKinds.Access, "", error?.Text);
+        string kind = error?.Kind == FailureKind.Unauthorized ? CheckKinds.Token : CheckKinds.Access;
+        return CheckResult.Of(kind, "", error?.Text);
     }
 
     private static async Task<byte[]?> CallAsync(string server, (string Token, string Pem) given, CancellationToken end)

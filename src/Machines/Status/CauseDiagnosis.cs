@@ -11,7 +11,7 @@ internal static class CauseDiagnosis
 
     /// <summary>A node also lists suspects if a check has failed through another node's fault.</summary>
     /// <param name="findings">Those of the checks.</param>
-    public static IEnumerable<Finding> OfNetwork(
+    public static IEnumerable<Finding> OfSuspects(
         IReadOnlyList<CheckedMachine> nodes, IEnumerable<Finding> findings, MachineFacts facts)
     {
         HashSet<string> blamed =
@@ -21,7 +21,7 @@ internal static class CauseDiagnosis
         ];
         return from node in nodes
                where blamed.Contains(node.Name)
-               from result in node.Results
+               from result in node.Results.Distinct()
                group node.Name by result into same
                let finding = Describe(same.Key, Finding.List(same), facts)
                where finding is not null
@@ -70,6 +70,14 @@ internal static class CauseDiagnosis
                 + (suspect.Detail.Length > 0 ? $"the rule \"{suspect.Detail}\"" : "rules that drop or divert packets"),
             $"there, {Remedies.Quote(["nft", "list", .. suspect.Target.Split(' ')])} shows it. It must not apply to "
                 + "the packets of pods"),
+        { Kind: CheckKinds.Processes } => Finding.Warn(
+            Topic,
+            $"on {names}, pods have reached their limit of processes and threads: {suspect.Detail}",
+            $"end the pod that has so many, or raise pids.max of the control group {suspect.Target}"),
+        { Kind: CheckKinds.Inodes } => Finding.Warn(
+            Topic,
+            $"on {names}, the disk of {suspect.Target} has no inodes left",
+            "delete files on it, whatever their size: `du --inodes` finds folders with many"),
         _ => null,
     };
 }

@@ -30,10 +30,10 @@ internal static class CheckDiagnosis
         ];
         return
         [
+            .. SilenceDiagnosis.Of(checks, facts),
+            .. CauseDiagnosis.OfSuspects(checks.Nodes, findings, facts),
             .. findings,
             .. WaitingDiagnosis.Of(checks, facts),
-            .. CauseDiagnosis.OfNetwork(checks.Nodes, findings, facts),
-            .. SilenceDiagnosis.Of(checks, facts),
             .. OfUntried(checks, facts),
         ];
     }

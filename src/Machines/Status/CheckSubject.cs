@@ -59,6 +59,12 @@ internal sealed record CheckSubject(string Kind, string Topic)
             Advice = "for an untrusted certificate, delete the ConfigMap kube-root-ca.crt in default, which then comes "
                 + "back. For a refusal, restart that master, which restores the default roles",
         },
+        new(CheckKinds.Token, "pods' access")
+        {
+            Failed = static (machines, _) => $"the API on {machines} refuses a pod's token that was just signed",
+            Advice = "all masters need the same pki/service-accounts.key, the same --service-account flags, and the "
+                + "right time. Copy that file from a master on which pods work, and restart the other",
+        },
         new(CheckKinds.Roles, "roles")
         {
             Failed = static (_, _) => "default rights were deleted, so whoever needs them is refused",
@@ -75,8 +81,7 @@ internal sealed record CheckSubject(string Kind, string Topic)
         {
             Passed = "a trial pod starts on",
             Failed = static (machines, _) => $"no pod starts on {machines}",
-            Advice = "correct that there. The log of the container runtime may say more, and the control group "
-                + "kubepods may have reached a limit",
+            Advice = "correct that there. The log of the container runtime may say more",
         },
         new(CheckKinds.Folder, "volumes")
         {

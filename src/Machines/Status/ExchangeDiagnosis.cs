@@ -76,7 +76,7 @@ internal static class ExchangeDiagnosis
         return facts.Machines.Any(static machine => machine.Report?.Vxlan is not null)
             ? $"open the port of VXLAN between the machines, by default UDP 8472; {Forward}"
             : $"{Forward}, and the network between them must carry packets with the pods' addresses. If no line "
-                + "below names another cause, and your cloud checks source addresses, set pod-network=vxlan";
+                + "above names another cause, and your cloud checks source addresses, set pod-network=vxlan";
     }
 
     private static Exchange[] List(IReadOnlyList<CheckedMachine> nodes, params string[] kinds)

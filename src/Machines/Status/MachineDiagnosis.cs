@@ -209,6 +209,15 @@ internal static class MachineDiagnosis
     {
         bool hangs = error.Kind == FailureKind.TimedOut;
         string command = facts.HasOwnRuntime ? $" with `systemctl restart {OwnContainerd.Unit}`" : "";
+        if (error.Kind == FailureKind.Unsupported)
+        {
+            return Finding.Error(
+                OwnTopic,
+                $"the container runtime runs no pods: {error}",
+                "remove that plugin from disabled_plugins in its config.toml, or see in its log why the plugin has "
+                    + $"failed. Then restart it{command}");
+        }
+
         return Finding.Error(
             OwnTopic,
             $"the container runtime {(hangs ? "hangs" : "is down")}: {error}",

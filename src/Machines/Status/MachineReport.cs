@@ -44,8 +44,8 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>The nodes that have a tunnel to this master, and its own; null on other machines.</summary>
     public IReadOnlyList<string>? Tunnels { get; init; }
 
-    /// <summary>The nodes that have closed their last tunnel to this master; null on other machines.</summary>
-    public IReadOnlyList<string>? ClosedTunnels { get; init; }
+    /// <summary>Why nodes have no tunnel to this master, as far as it knows; null on other machines.</summary>
+    public IReadOnlyDictionary<string, string>? TunnelLacks { get; init; }
 
     /// <summary>Null unless it is a master that knows of a machine which has lost its name.</summary>
     public IReadOnlyList<RevokedMachine>? Revoked { get; init; }
@@ -97,7 +97,7 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
 
     private object?[] ListItems() =>
     [
-        .. Peers, .. Findings, .. Tunnels ?? [], .. ClosedTunnels ?? [], .. Revoked ?? [],
+        .. Peers, .. Findings, .. Tunnels ?? [], .. TunnelLacks?.Values ?? [], .. Revoked ?? [],
         .. Volumes?.Names ?? [], .. Volumes?.Released ?? [],
         .. WireGuard?.Silent ?? [], .. WireGuard?.Relayed.Values ?? [], .. Vxlan?.Silent ?? [], .. Vxlan?.Cut ?? [],
     ];

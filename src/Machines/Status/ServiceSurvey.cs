@@ -29,13 +29,15 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
         return port is null ? [] : await round.RunAsync(nodes, port.Value, facts.OwnName);
     }
 
-    public async Task<ReadyEndpoint[]> ListEndpointsAsync()
+    /// <returns>The ready endpoints of all Services, and the Services that select no pod.</returns>
+    public async Task<(ReadyEndpoint[] Ready, string[] Empty)> ListEndpointsAsync()
     {
-        (List<ReadyEndpoint[]>? slices, _) = await TimedQuery.RunAsync(
+        (List<SliceFacts>? slices, _) = await TimedQuery.RunAsync(
             CheckPages.Patience,
             time,
-            end => MachineSurvey.ListAsync<EndpointSlice, ReadyEndpoint[]>(client, "", EndpointTruth.Read, end));
-        return [.. slices?.SelectMany(static slice => slice) ?? []];
+            end => MachineSurvey.ListAsync<EndpointSlice, SliceFacts>(client, "", EndpointTruth.Describe, end));
+        slices ??= [];
+        return ([.. slices.SelectMany(static slice => slice.Ready)], EndpointTruth.FindEmptyServices(slices));
     }
 
     /// <summary>Slices follow their pods with a delay, so only an endpoint that stays wrong counts.</summary>
@@ -57,7 +59,7 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
         while (wrong.Length > 0 && time.GetElapsedTime(started) < CheckPages.Patience)
         {
             await Task.Delay(RetryDelays.AfterFailure, time);
-            wrong = [.. wrong.Intersect(await ListEndpointsAsync())];
+            wrong = [.. wrong.Intersect((await ListEndpointsAsync()).Ready)];
         }
 
         return wrong;

@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
 
@@ -15,6 +17,7 @@ internal static class SilenceDiagnosis
         Cause[] causes =
         [
             .. checks.SharedAddresses.Select(OfSharedAddress),
+            .. OfExpiries(facts),
             .. OfLastErrors(facts),
             .. OfPeerPorts(facts),
             .. checks.Silent.Where(each => each.Behaviour != PortBehaviour.Reacts || LacksOnlyTunnel(each.Name, facts))
@@ -31,6 +34,20 @@ internal static class SilenceDiagnosis
         Topic,
         $"several devices answer for the address of {name}, {shared.Address}: {string.Join(", ", shared.Holders)}",
         $"`ip link` on {name} shows which are its own. Give the other device another address"));
+
+    private static IEnumerable<Cause> OfExpiries(MachineFacts facts) =>
+        from name in facts.Machines.Where(static each => each.Report is null).Select(static each => each.Name)
+            .Intersect(ListNodes(facts, TunnelLack.Expired))
+        select new Cause(name, TunnelLack.Expired, names => Finding.Error(
+            Topic,
+            $"the masters refuse {names}, whose certificate has expired",
+            $"run {facts.Command("token", "create")}, and the line that it prints there. Pods keep running"));
+
+    private static IEnumerable<string> ListNodes(MachineFacts facts, string lack) =>
+        from master in facts.Machines
+        from each in master.Report?.TunnelLacks ?? ReadOnlyDictionary<string, string>.Empty
+        where each.Value == lack
+        select each.Key;
 
     private static IEnumerable<Cause> OfLastErrors(MachineFacts facts) =>
         from machine in facts.Machines
@@ -81,12 +98,13 @@ internal static class SilenceDiagnosis
     /// <summary>A node that may be behind a router is known only by its tunnel.</summary>
     private static IEnumerable<Cause> OfTunnels(MachineFacts facts)
     {
-        HashSet<string> closed = [.. facts.Machines.SelectMany(static master => master.Report?.ClosedTunnels ?? [])];
+        HashSet<string> closed = [.. ListNodes(facts, TunnelLack.Closed)];
         HashSet<string> open = [.. facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? [])];
         return from machine in facts.Machines
                where machine is { Role: MachineRole.Node, Report: null, IsKubelet: false }
                join node in facts.Nodes on machine.Name equals node.Name
-               where node.DirectAddress is null && (node.Error is null || node.IsSilent) && !open.Contains(node.Name)
+               where node.DirectAddress is null && (node.Error is null || node.IsSilent)
+               where node.IsSilent || machine.Response.Error?.Kind == FailureKind.TimedOut || !open.Contains(node.Name)
                select OfTunnel(node.Name, closed.Contains(node.Name));
     }
 
@@ -97,7 +115,7 @@ internal static class SilenceDiagnosis
             "there, run `systemctl start keelson`; if that fails, `keelson status` there says why")
         : Finding.Error(
             Topic,
-            $"{names} does not reach the masters' API port, or is off or hangs: its tunnel is gone, and was not closed",
+            $"{names} does not reach the masters' API port, or is off or hangs: its tunnel has fallen silent",
             "check its power, its line, its router and its firewall; `keelson status` there shows what it gets"));
 
     /// <param name="Key">Equal for machines that share a line.</param>

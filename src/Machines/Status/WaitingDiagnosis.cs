@@ -16,6 +16,7 @@ internal static class WaitingDiagnosis
         .. OfTaints(checks.Waiting, facts),
         .. OfRefusals(checks, facts),
         .. OfClaims(checks.Waiting, facts),
+        .. OfServices(checks.EmptyServices),
         .. from pod in checks.Waiting.Pods
            group pod.Name by (pod.Node, pod.Reason) into same
            let place = same.Key.Node.Length > 0 ? $"cannot start on {same.Key.Node}" : "cannot be placed"
@@ -51,6 +52,16 @@ internal static class WaitingDiagnosis
                 + refusal.Detail,
             "change the quota or the policy; "
                 + $"{facts.Kubectl("get", "events", "--field-selector", "reason=FailedCreate")} shows who is refused");
+
+    /// <summary>A workload may be scaled to zero on purpose.</summary>
+    private static IEnumerable<Finding> OfServices(IReadOnlyList<string> empty)
+    {
+        if (empty.Count > 0)
+        {
+            yield return Finding.Unchecked(
+                "services", $"no running pod matches the selector of {Finding.List(empty)}, so calls are refused");
+        }
+    }
 
     private static IEnumerable<Finding> OfClaims(WaitingWork waiting, MachineFacts facts)
     {

@@ -26,6 +26,7 @@ internal static class CheckKinds
     public const string Admission = "admission";
     public const string Webhook = "webhook";
     public const string Access = "access";
+    public const string Token = "token";
     public const string Roles = "roles";
     public const string Controllers = "controllers";
     public const string Scheduler = "scheduler";
@@ -56,4 +57,6 @@ internal static class CheckKinds
     public const string Tracking = "tracking";
     public const string Firewall = "firewall";
     public const string DnsService = "dnsService";
+    public const string Processes = "processes";
+    public const string Inodes = "inodes";
 }

@@ -46,8 +46,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
                     when IPText.TryParseEndPoint(text, out IPEndPoint? service) =>
                     await FollowAsync(id, name, service, cancellation),
                 [CheckPages.Root, CheckPages.End, var id] => await EndAsync(id, cancellation),
-                [CheckPages.Root, CheckPages.Sandbox] =>
-                    CheckPage.Of([await TrySandboxAsync(cancellation), .. new TrialPod(agent).TryFolders()]),
+                [CheckPages.Root, CheckPages.Sandbox] => await TryPodAsync(cancellation),
                 [CheckPages.Root, CheckPages.Pods] => new([], [], await new PodCensus(agent, cancellation).ListAsync()),
                 _ => null,
             };
@@ -82,6 +81,13 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
 
     private static Task<CheckResult> ResolveAsync(PodCalls calls, ClusterNames names, IPEndPoint api) =>
         calls.ResolveAsync(names.Server, names.OfService("default", "kubernetes"), api.Address);
+
+    private async Task<CheckPage> TryPodAsync(CancellationToken cancellation)
+    {
+        var pod = new TrialPod(agent);
+        CheckResult result = await TrySandboxAsync(cancellation);
+        return CheckPage.Of([result, .. pod.TryFolders(), .. IsSuspicious(result) ? pod.FindShortages() : []]);
+    }
 
     private async Task<CheckResult> TrySandboxAsync(CancellationToken cancellation)
     {

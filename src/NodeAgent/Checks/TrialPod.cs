@@ -1,5 +1,6 @@
 using Keelson.Base.Tasks;
 using Keelson.NodeAgent.Context;
+using Keelson.NodeAgent.Files;
 using Keelson.NodeAgent.Logs;
 using Keelson.NodeAgent.Runtime;
 using Keelson.NodeAgent.Volumes;
@@ -16,6 +17,9 @@ internal sealed class TrialPod(AgentContext agent)
 
     /// <summary>If pods have no memory left, the kernel ends this container and no other.</summary>
     private const int FirstToEnd = 1000;
+
+    /// <summary>The processes and threads that runc needs to start a container, with room to spare.</summary>
+    private const int TasksNeeded = 32;
 
     private readonly LogFiles _logs = new(agent.Settings);
 
@@ -50,6 +54,21 @@ internal sealed class TrialPod(AgentContext agent)
         let error = FindWriteError(folder)
         where error is not null
         select CheckResult.Of(CheckKinds.Folder, folder, error);
+
+    /// <summary>After a failure, lists what the machine has run out of. The runtime's errors seldom say that.</summary>
+    public IEnumerable<CheckResult> FindShortages()
+    {
+        if (agent.Cgroups.UsageOfAll() is { Tasks: (var count, > 0 and var limit) } pods && count + TasksNeeded > limit)
+        {
+            yield return CheckResult.Of(CheckKinds.Processes, pods.Group, $"{count} of {limit}");
+        }
+
+        string logs = agent.Settings.LogDirectory;
+        if (Directory.Exists(logs) && NativeFiles.InodesOf(logs) is (0, > 0))
+        {
+            yield return CheckResult.Of(CheckKinds.Inodes, logs, "");
+        }
+    }
 
     private static string? FindWriteError(string folder)
     {

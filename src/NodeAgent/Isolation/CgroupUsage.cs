@@ -23,6 +23,9 @@ internal sealed class CgroupUsage(string mount, bool isUnified, string group)
         ? Lines("cpu", "cpu.max") is [[var quota, var period]] ? (NumberOf(quota), NumberOf(period)) : default
         : (Math.Max(0, Number("cpu", "cpu.cfs_quota_us")), Number("cpu", "cpu.cfs_period_us"));
 
+    /// <summary>With threads. The limit is 0 if there is none.</summary>
+    public (long Count, long Limit) Tasks => (Number("pids", "pids.current"), Number("pids", "pids.max"));
+
     public long Periods => Cpu["nr_periods"];
 
     public long ThrottledPeriods => Cpu["nr_throttled"];

@@ -60,6 +60,9 @@ internal sealed class PodCgroups(
     /// <summary>Null if the pod has no group of its own.</summary>
     public CgroupUsage? UsageOf(Pod pod) => SetsLimits ? new(mount, machine.HasUnifiedCgroups, NameOf(pod)) : null;
 
+    /// <summary>That of the group around all pods; null if there is none.</summary>
+    public CgroupUsage? UsageOfAll() => SetsLimits ? new(mount, machine.HasUnifiedCgroups, GroupOf("")) : null;
+
     /// <summary>Counts the pod's processes and threads. Zero if the pod has no group of its own.</summary>
     public long CountProcesses(Pod pod) => SetsLimits ? _files.CountProcesses(NameOf(pod)) : 0;
 

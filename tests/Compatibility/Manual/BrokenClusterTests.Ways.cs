@@ -97,7 +97,10 @@ internal sealed partial class BrokenClusterTests
                 "file=$(find /sys/fs/cgroup -path '*/kubepods*' -name pids.max | awk '{ print length, $0 }' | sort -n "
                     + "| awk 'NR == 1 { print $2 }'); echo $file >limit; echo 1 >$file",
                 "echo max >$(cat limit)",
-                NoPod),
+                NoPod)
+            {
+                Cause = "on m2, pods have reached their limit of processes",
+            },
             new(
                 "m2",
                 $"sed -i '/^ExecStart/s/$/ --max-pod=9/' {UnitFile}; systemctl daemon-reload; "

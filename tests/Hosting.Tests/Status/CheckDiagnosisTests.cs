@@ -178,6 +178,15 @@ internal sealed class CheckDiagnosisTests
         Assert.That(PageOf(nodes).Findings.Single(static each => each.IsProblem).Text, Does.Contain("the API's"));
     }
 
+    [Test]
+    public void Service_HasNoPod_OnlyIfAllSlicesOfItsControllerAreEmpty()
+    {
+        SliceFacts[] slices =
+            [new([], "shop/typo", true), new([], "shop/web", true), new([], "shop/web", false), new([], null, true)];
+
+        Assert.That(EndpointTruth.FindEmptyServices(slices), Is.EqualTo(["shop/typo"]));
+    }
+
     [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-0", false)]
     [TestCase("shop/db", "db-1", "10.244.1.2", null, false)]
     [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-1", true, Description = "another pod has the address")]

@@ -30,10 +30,11 @@ internal sealed class SilenceDiagnosisTests
         Diagnose(Refusal with { SharedAddresses = [new("n1", Address, ["a", "b"])] }, Silent(static node => node)),
         Is.EqualTo(["several devices answer for the address of n1, 10.0.0.5: a, b"]));
 
-    [TestCase(true, "Keelson has ended on n1")]
-    [TestCase(false, "n1 does not reach the masters")]
-    public void HiddenNode_IsJudged_ByHowItsTunnelHasEnded(bool isClosed, string text) => Assert.That(
-        Diagnose(Nothing, Silent(static node => node with { HasWireGuard = true }, isClosed ? ["n1"] : [])).Single(),
+    [TestCase("closed", "Keelson has ended on n1")]
+    [TestCase("expired", "the masters refuse n1, whose certificate has expired")]
+    [TestCase(null, "n1 does not reach the masters")]
+    public void HiddenNode_IsJudged_ByWhyItHasNoTunnel(string? lack, string text) => Assert.That(
+        Diagnose(Nothing, Silent(static node => node with { HasWireGuard = true }, lack)).Single(),
         Does.StartWith(text));
 
     [TestCase(true, 1)]
@@ -54,11 +55,12 @@ internal sealed class SilenceDiagnosisTests
         [.. SilenceDiagnosis.Of(checks, facts).Select(static finding => finding.Text)];
 
     /// <summary>n1 is silent.</summary>
-    private static MachineFacts Silent(Func<NodeFacts, NodeFacts> change, string[]? closedTunnels = null)
+    private static MachineFacts Silent(Func<NodeFacts, NodeFacts> change, string? lack = null)
     {
+        Dictionary<string, string>? lacks = lack is null ? null : new() { ["n1"] = lack };
         MachineFacts facts = ClusterSample.Of("m1 n1", report => report.Name == "n1"
             ? ClusterSample.Silence
-            : new(report with { ClosedTunnels = closedTunnels }, null));
+            : new(report with { TunnelLacks = lacks }, null));
         return facts with { Nodes = [facts.Nodes[0], change(facts.Nodes[1] with { Address = $"{Address}" })] };
     }
 }

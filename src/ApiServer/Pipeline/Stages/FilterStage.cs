@@ -111,6 +111,7 @@ internal sealed class FilterStage : IAsyncDisposable
             Audiences = Signer.Options.Audiences,
             Attempts = new(context.Meter),
             Machines = authorization.Guard,
+            OnExpiredNode = context.Nodes.Tunnels.NoteExpired,
         };
     }
 }

@@ -20,8 +20,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     /// <summary>The newest tunnel, and at most one before it, whose streams may go on.</summary>
     private readonly Dictionary<string, Held[]> _byNode = new(StringComparer.Ordinal);
 
-    /// <summary>The nodes whose last tunnel has ended while they still responded, as when their process ends.</summary>
-    private readonly HashSet<string> _closed = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _lacks = new(StringComparer.Ordinal);
 
     private volatile LocalNode? _own;
     private ITimer? _checks;
@@ -35,12 +34,24 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         }
     }
 
-    /// <inheritdoc cref="_closed"/>
-    public List<string> ListClosed()
+    /// <summary>The <see cref="TunnelLack"/> of each node that has no tunnel here for a known reason.</summary>
+    public Dictionary<string, string> ListLacks()
     {
         lock (_lock)
         {
-            return [.. _closed];
+            return new(_lacks);
+        }
+    }
+
+    /// <summary>The node was refused, because its certificate has expired.</summary>
+    public void NoteExpired(string node)
+    {
+        lock (_lock)
+        {
+            if (!_byNode.ContainsKey(node))
+            {
+                _lacks[node] = TunnelLack.Expired;
+            }
         }
     }
 
@@ -63,7 +74,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             }
             else if (_byNode.Remove(node) && isClosed)
             {
-                _closed.Add(node);
+                _lacks[node] = TunnelLack.Closed;
             }
         }
     }
@@ -118,7 +129,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         {
             _checks ??= StartChecks();
             earlier = _byNode.GetValueOrDefault(node, []);
-            _closed.Remove(node);
+            _lacks.Remove(node);
             _byNode[node] = [added, .. earlier.Take(1)];
         }
 
