@@ -54,6 +54,9 @@ public sealed class JsonLineLogger : ILogger, IDisposable
     /// </summary>
     public bool IsConsole { get; init; }
 
+    /// <summary>The cause in the last critical line, for a program that then ends; null if there was none.</summary>
+    internal string? LastCriticalCause { get; private set; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull => null;
 
@@ -89,6 +92,12 @@ public sealed class JsonLineLogger : ILogger, IDisposable
             _json.Reset();
             var fields = state as IReadOnlyList<KeyValuePair<string, object?>>;
             string message = Truncate(fields is null ? formatter(state, exception) : MessageOf(fields));
+            if (logLevel == LogLevel.Critical)
+            {
+                LastCriticalCause = exception?.Message
+                    ?? fields?.FirstOrDefault(static field => field.Key == "reason").Value as string ?? message;
+            }
+
             string time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
             if (IsConsole)
             {

@@ -117,7 +117,7 @@ internal sealed record MachineFacts
     /// <summary>See <see cref="CopiedNode"/>.</summary>
     public bool IsCopy { get; init; }
 
-    /// <summary>Null unless another engine enforces NetworkPolicies.</summary>
+    /// <summary>Null if there are no NetworkPolicies, or if they were not read.</summary>
     public PolicyFacts? Policies { get; init; }
 
     /// <summary>A rotation of the cluster's keys is under way.</summary>

@@ -9,7 +9,7 @@ using Keelson.Objects.NetworkingV1;
 
 namespace Keelson.Machines.Status;
 
-/// <summary>What goes wrong when another engine enforces a cluster's NetworkPolicies.</summary>
+/// <summary>What a cluster's NetworkPolicies drop although their authors may not mean to.</summary>
 /// <param name="SecondEngines">The plugins that enforce policies although the nodes do so too.</param>
 /// <param name="WithoutDns">The namespaces whose rule for DNS selects nothing.</param>
 /// <param name="NameServer">The address of the nodes' DNS server, as a network.</param>
@@ -21,7 +21,10 @@ internal sealed record PolicyFacts(
     /// <summary>The CNI types of the plugins that enforce NetworkPolicies by default.</summary>
     private static readonly string[] Engines = ["antrea", "calico", "cilium-cni"];
 
-    /// <summary>Null if only the nodes enforce policies, or if there are none.</summary>
+    /// <inheritdoc cref="DnsRules.FindDenying"/>
+    public IReadOnlyList<string> DenyingDns { get; init; } = [];
+
+    /// <summary>Null if there are no policies.</summary>
     /// <param name="list">Lists all policies.</param>
     public static async Task<PolicyFacts?> ReadAsync(
         ApiClient client,
@@ -32,9 +35,15 @@ internal sealed record PolicyFacts(
     {
         bool IsOn(string flag) => !flags.Has(flag) || flags.IsOn(flag);
         string[] engines = [.. nodes.Select(static node => node.NetworkPlugin).Intersect(Engines)];
-        if ((engines.Length == 0 && IsOn(FlagNames.NetworkPolicy)) || await list() is not { Count: > 0 } policies)
+        if (await list() is not { Count: > 0 } policies)
         {
             return null;
+        }
+
+        string[] denying = [.. DnsRules.FindDenying(policies)];
+        if (engines.Length == 0 && IsOn(FlagNames.NetworkPolicy))
+        {
+            return new PolicyFacts([], [], "") { DenyingDns = denying };
         }
 
         var dnsPods = new ListOptions { LabelSelector = $"{DnsRules.Label}={DnsRules.Value}", Limit = 1 };
@@ -44,7 +53,10 @@ internal sealed record PolicyFacts(
         return new PolicyFacts(
             IsOn(FlagNames.NetworkPolicy) ? engines : [],
             isServedByNodes ? [.. DnsRules.FindLabelsOnly(policies, server)] : [],
-            $"{PodRanges.Only(server)}");
+            $"{PodRanges.Only(server)}")
+        {
+            DenyingDns = denying,
+        };
     }
 
     public IEnumerable<Finding> Diagnose()
@@ -56,6 +68,14 @@ internal sealed record PolicyFacts(
                 $"both Keelson and {Finding.List(SecondEngines)} enforce NetworkPolicies, so a connection needs the "
                     + "consent of both, and that plugin's own policies cannot allow more",
                 $"to leave policies to the plugin, give every machine {FlagNames.NetworkPolicy}=false");
+        }
+
+        if (DenyingDns.Count > 0)
+        {
+            yield return Finding.Unchecked(
+                Topic,
+                $"the pods that {Finding.List(DenyingDns)} selects resolve no name, because no egress rule in their "
+                    + "namespace allows DNS. That may be intended");
         }
 
         if (WithoutDns.Count > 0)

@@ -32,6 +32,25 @@ internal static class DnsRules
             && !rules.Any(rule => rule.Peers.Count == 0 || rule.Peers.Any(peer => Contains(peer.IpBlock, server)))
         select rules.Key;
 
+    /// <summary>
+    /// The policies that restrict egress in a namespace where no rule could allow DNS, with their namespaces.
+    /// </summary>
+    public static IEnumerable<string> FindDenying(IEnumerable<NetworkPolicy> policies) =>
+        from policy in policies
+        where policy.Spec.PolicyTypes?.Contains(Direction.Egress.Type) == true
+        group policy by policy.Metadata.Namespace into same
+        where !same.SelectMany(Direction.Egress.RulesOf).Any(rule =>
+            (rule.Ports.Count == 0 || rule.Ports.Any(MayBeDns))
+            && (rule.Peers.Count == 0 || same.Key == Namespace || rule.Peers.Any(LeavesItsNamespace)))
+        from policy in same
+        select $"{same.Key}/{policy.Metadata.Name}";
+
+    private static bool MayBeDns(NetworkPolicyPort port) =>
+        port.Port is not { Text: null, Number: var first } || (first <= Port && Port <= (port.EndPort ?? first));
+
+    private static bool LeavesItsNamespace(NetworkPolicyPeer peer) =>
+        peer.IpBlock is not null || peer.NamespaceSelector is not null;
+
     private static bool IsDns(NetworkPolicyPort port) => port.Port is { Text: "dns" } or { Text: null, Number: Port };
 
     /// <param name="hasPort">A rule for all pods and all ports is not meant for DNS.</param>

@@ -36,6 +36,16 @@ internal sealed class ProcessHost : IDisposable
 
     public void NotifyReady() => Logger.LogWarnings(Systemd.NotifyReady());
 
+    /// <summary>Repeats why the store has failed, because the status quotes the last line of a service.</summary>
+    /// <param name="outcome">Such as "did not start".</param>
+    /// <returns>The exit code.</returns>
+    public async Task<int> ReportStoreFailureAsync(string outcome, string advice = "")
+    {
+        await System.Console.Error.WriteLineAsync(
+            $"{outcome}: {Logger.LastCriticalCause?.ReplaceLineEndings(" ") ?? "see the log above"}{advice}");
+        return ExitCode.Failure;
+    }
+
     public void Dispose()
     {
         Logger.Dispose();

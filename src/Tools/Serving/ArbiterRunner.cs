@@ -1,3 +1,4 @@
+using Keelson.Hosting;
 using Keelson.Machines;
 using Keelson.StoreServer;
 using Keelson.Tools.Processes;
@@ -18,6 +19,10 @@ internal static class ArbiterRunner
         catch (OperationCanceledException) when (process.Signals.Received.IsCompleted)
         {
             return ExitCode.Success;
+        }
+        catch (StoreStartException)
+        {
+            return await process.ReportStoreFailureAsync("did not start");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -41,7 +46,7 @@ internal static class ArbiterRunner
         Task<string> signal = process.Signals.Received;
         if (await Task.WhenAny(signal, store.Removed, store.Failed) == store.Failed)
         {
-            return ExitCode.Failure;
+            return await process.ReportStoreFailureAsync("has failed");
         }
 
         await host.StopAsync(signal.IsCompleted ? await signal : StoreNode.RemovedReason);

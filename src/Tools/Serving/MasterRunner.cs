@@ -42,8 +42,7 @@ internal static class MasterRunner
         catch (StoreStartException)
         {
             string advice = options.HasJoined ? "" : "; --data-dir and --store-port choose another directory and port";
-            await Console.Error.WriteLineAsync($"did not start: see the reason above{advice}");
-            return ExitCode.Failure;
+            return await process.ReportStoreFailureAsync("did not start", advice);
         }
     }
 
@@ -57,7 +56,7 @@ internal static class MasterRunner
         bool isSignaled = await Task.WhenAny(signal, host.Ended) == signal;
         if (!isSignaled && !host.HasLeftCluster)
         {
-            return ExitCode.Failure;
+            return await process.ReportStoreFailureAsync("has failed");
         }
 
         // A removed master exits with success too, so that service managers do not restart it.

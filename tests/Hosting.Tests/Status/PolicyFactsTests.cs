@@ -37,6 +37,9 @@ internal sealed class PolicyFactsTests : HostFixture
 
         const string Off = "--network-policy=false";
         Assert.That(await DiagnoseAsync("keelson", "", byLabels), Is.Empty);
+        Assert.That(
+            await DiagnoseAsync("keelson", "", new NetworkPolicyPeer { PodSelector = new() }),
+            Does.StartWith("?").And.Contain("no egress rule in their namespace allows DNS"));
         Assert.That(await DiagnoseAsync("flannel", "", byLabels), Is.Empty);
         Assert.That(await DiagnoseAsync("calico", "", byAddress), Does.Contain(Off).And.Not.Contain("DNS"));
         Assert.That(await DiagnoseAsync("", Off, byLabels), Does.Contain("in shop").And.Contain("10.96.0.10/32"));
