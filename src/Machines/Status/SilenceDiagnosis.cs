@@ -98,25 +98,25 @@ internal static class SilenceDiagnosis
     /// <summary>A node that may be behind a router is known only by its tunnel.</summary>
     private static IEnumerable<Cause> OfTunnels(MachineFacts facts)
     {
-        HashSet<string> closed = [.. ListNodes(facts, TunnelLack.Closed)];
+        HashSet<string> stopped = [.. ListNodes(facts, TunnelLack.Stopped)];
         HashSet<string> open = [.. facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? [])];
         return from machine in facts.Machines
                where machine is { Role: MachineRole.Node, Report: null, IsKubelet: false }
                join node in facts.Nodes on machine.Name equals node.Name
                where node.DirectAddress is null && (node.Error is null || node.IsSilent)
                where node.IsSilent || machine.Response.Error?.Kind == FailureKind.TimedOut || !open.Contains(node.Name)
-               select OfTunnel(node.Name, closed.Contains(node.Name));
+               select OfTunnel(node.Name, stopped.Contains(node.Name));
     }
 
-    private static Cause OfTunnel(string node, bool isClosed) => new(node, isClosed, names => isClosed
+    private static Cause OfTunnel(string node, bool hasStopped) => new(node, hasStopped, names => hasStopped
         ? Finding.Error(
             Topic,
-            $"Keelson has ended on {names}, or has not finished its start: it has closed its tunnel",
-            "there, run `systemctl start keelson`; if that fails, `keelson status` there says why")
+            $"Keelson was stopped on {names}, and has not connected to the masters since",
+            "there, run `systemctl start keelson`. If it runs, `keelson status` there says why it does not connect")
         : Finding.Error(
             Topic,
-            $"{names} does not reach the masters' API port, or is off or hangs: its tunnel has fallen silent",
-            "check its power, its line, its router and its firewall; `keelson status` there shows what it gets"));
+            $"{names} does not reach the masters' API port: its tunnel was lost although it has not stopped",
+            "check its line, its router and its firewall. It may also be off, or Keelson may hang there"));
 
     /// <param name="Key">Equal for machines that share a line.</param>
     /// <param name="Describe">Takes their names.</param>

@@ -11,6 +11,8 @@ namespace Keelson.NodeAgent.Images;
 /// <param name="listPods">The node's pods.</param>
 internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> listPods)
 {
+    private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(30);
+
     private Dictionary<string, ImageAge> _ages = new(StringComparer.Ordinal);
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -19,6 +21,7 @@ internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> li
         {
             // A check logs again what still fails.
             agent.Logger.Recovered(nameof(NodeLogMessages.ImageCleanupFailed));
+            TimeSpan pause = agent.Settings.ImageCheckPeriod;
             try
             {
                 await CheckAsync(cancellation);
@@ -26,9 +29,11 @@ internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> li
             catch (Exception exception) when (exception is RuntimeException or IOException)
             {
                 agent.Logger.ImageCleanupFailed(agent.NodeName, exception.Message);
+                // The status warns until the next check.
+                pause = pause < RetryMax ? pause : RetryMax;
             }
 
-            await Task.Delay(agent.Settings.ImageCheckPeriod, agent.Time, cancellation);
+            await Task.Delay(pause, agent.Time, cancellation);
         }
     }
 

@@ -28,6 +28,9 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
     /// <summary>The master's ping through a replaced tunnel may overtake its response to the new one.</summary>
     private static readonly TimeSpan VouchedAgeMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long a node that stops waits for a master to take note of that.</summary>
+    private static readonly TimeSpan LeaveMax = TimeSpan.FromMilliseconds(250);
+
     private readonly Lock _lock = new();
     private readonly MasterDialer _dialer =
         new(node, connect, access.Time) { EarliestGeneration = access.Servers.EarliestGeneration };
@@ -203,7 +206,16 @@ internal sealed class MasterTunnels(ClientOptions access, string node, TunnelCon
 
     private async Task ServeAsync(MasterTunnel tunnel, Stream connection, CancellationToken stop)
     {
-        string reason = await tunnel.Session.RunAsync(stop);
+        Task<string> running = tunnel.Session.RunAsync(CancellationToken.None);
+        await running.WaitAsync(stop).IgnoreCancellation();
+        if (!running.IsCompleted)
+        {
+            tunnel.Session.Leave();
+            await running.WaitAtMost(LeaveMax, Time);
+            tunnel.Session.Dispose();
+        }
+
+        string reason = await running;
         await connection.DisposeAsync();
         lock (_lock)
         {

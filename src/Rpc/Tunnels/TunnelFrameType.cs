@@ -15,4 +15,7 @@ internal enum TunnelFrameType : byte
 
     /// <summary>The sender still hears through its tunnel before this one, where its own frames may be late.</summary>
     Vouch = 10,
+
+    /// <summary>The sender stops. A connection that merely ends may also have been dropped by a router.</summary>
+    Leave = 11,
 }

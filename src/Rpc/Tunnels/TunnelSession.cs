@@ -9,7 +9,7 @@ namespace Keelson.Rpc.Tunnels;
 internal sealed class TunnelSession : IDisposable
 {
     public const int StreamsMax = 4096;
-    public const string SilenceReason = "the other end does not respond";
+    public const string LeftReason = "the other end has stopped";
 
     /// <summary>A stream that is not accepted within this time makes its tunnel suspect.</summary>
     private static readonly TimeSpan SlowOpen = TimeSpan.FromSeconds(1);
@@ -139,7 +139,7 @@ internal sealed class TunnelSession : IDisposable
         }
         catch (TimeoutException)
         {
-            End(SilenceReason);
+            End("the other end does not respond");
         }
     }
 
@@ -161,6 +161,9 @@ internal sealed class TunnelSession : IDisposable
             _ = _writer.SendAsync(TunnelFrameType.Vouch, 0);
         }
     }
+
+    /// <summary>Says that this end stops. The other end then closes the tunnel, if it knows the frame.</summary>
+    public void Leave() => _ = _writer.SendAsync(TunnelFrameType.Leave, 0);
 
     /// <summary>Counts as a frame from the other end.</summary>
     public void NoteHeard()
@@ -206,6 +209,10 @@ internal sealed class TunnelSession : IDisposable
         else if (frame.Type == TunnelFrameType.Vouch)
         {
             Vouched?.Invoke();
+        }
+        else if (frame.Type == TunnelFrameType.Leave)
+        {
+            End(LeftReason);
         }
         else if (frame.Type == TunnelFrameType.Open)
         {

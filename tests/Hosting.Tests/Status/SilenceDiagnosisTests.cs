@@ -30,7 +30,7 @@ internal sealed class SilenceDiagnosisTests
         Diagnose(Refusal with { SharedAddresses = [new("n1", Address, ["a", "b"])] }, Silent(static node => node)),
         Is.EqualTo(["several devices answer for the address of n1, 10.0.0.5: a, b"]));
 
-    [TestCase("closed", "Keelson has ended on n1")]
+    [TestCase("stopped", "Keelson was stopped on n1")]
     [TestCase("expired", "the masters refuse n1, whose certificate has expired")]
     [TestCase(null, "n1 does not reach the masters")]
     public void HiddenNode_IsJudged_ByWhyItHasNoTunnel(string? lack, string text) => Assert.That(

@@ -79,6 +79,8 @@ internal sealed class TunnelCluster : IAsyncDisposable
         _masters[master].Files.Reload();
     }
 
+    public IReadOnlyDictionary<string, string> ListLacks(int master) => _masters[master].Server.Tunnels.ListLacks();
+
     public async Task StopMasterAsync(int master)
     {
         _masters.Remove(master, out var stopped);

@@ -31,6 +31,21 @@ public sealed class TunnelTests
     }
 
     [Test]
+    public async Task Node_ThatStops_IsKnownAsStopped_UntilItReturns()
+    {
+        await using TunnelCluster cluster = await TunnelCluster.StartAsync(masters: 1);
+        await using (HiddenNode node = await HiddenNode.StartAsync(cluster, "one", cluster.AddressOf(1)))
+        {
+            await node.UntilTunnelsAsync(1);
+        }
+
+        await TestWait.UntilAsync(() => cluster.ListLacks(1).GetValueOrDefault("one") == "stopped", "its leave");
+        await using HiddenNode again = await HiddenNode.StartAsync(cluster, "one", cluster.AddressOf(1));
+        await cluster.UntilReachedAsync(1, "one");
+        Assert.That(cluster.ListLacks(1), Is.Empty);
+    }
+
+    [Test]
     public async Task Node_ThatReachesOneMaster_IsReachedThroughIt()
     {
         await using TunnelCluster cluster = await TunnelCluster.StartAsync(masters: 3);

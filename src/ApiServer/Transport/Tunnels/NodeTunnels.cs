@@ -64,7 +64,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     {
         using var session = new TunnelSession(connection, connect: null, time);
         Add(node, new Held(session, isTrusted));
-        bool isClosed = await session.RunAsync(stop) != TunnelSession.SilenceReason && isTrusted();
+        bool hasLeft = await session.RunAsync(stop) == TunnelSession.LeftReason;
         lock (_lock)
         {
             Held[] left = Array.FindAll(_byNode.GetValueOrDefault(node, []), held => held.Session != session);
@@ -72,9 +72,9 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             {
                 _byNode[node] = left;
             }
-            else if (_byNode.Remove(node) && isClosed)
+            else if (_byNode.Remove(node) && hasLeft)
             {
-                _lacks[node] = TunnelLack.Closed;
+                _lacks[node] = TunnelLack.Stopped;
             }
         }
     }
@@ -182,7 +182,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             }
             else if (Session.Silence > SilenceMax)
             {
-                Session.End(TunnelSession.SilenceReason);
+                Session.End("the other end is silent");
             }
             else if (Session.Silence > SilenceMax / 2)
             {
