@@ -9,6 +9,7 @@ internal sealed partial class BrokenClusterTests
     private const string Pods = "10.244.0.0/16";
     private const string Cut = "FAULT +pod network +pods cannot connect between";
     private const string UnitFile = "/etc/systemd/system/keelson.service";
+    private const string RuntimeFile = "/var/lib/keelson/containerd/config.toml";
     private const string NoPod = "FAULT +new pods +no pod starts on m2";
 
     /// <summary>Runs a command in the network of the machine's web server.</summary>
@@ -87,6 +88,12 @@ internal sealed partial class BrokenClusterTests
             Signal("keelson", "FAULT +cause +Keelson seems to hang on m2"),
             Unit("stop", "start", "keelson-containerd", "on m2: the container runtime is down"),
             Signal("keelson-containerd", "on m2: the container runtime hangs"),
+            new(
+                "m2",
+                $"cp {RuntimeFile} .; sed -i '2a disabled_plugins = [\"io.containerd.grpc.v1.cri\"]' {RuntimeFile}; "
+                    + "systemctl restart keelson-containerd",
+                $"cp config.toml {RuntimeFile}; systemctl restart keelson-containerd",
+                "on m2: the container runtime runs no pods: .* its CRI plugin is off"),
             Hidden("$(command -v runc)", $"{NoPod}.*OCI runtime"),
             Hidden("/opt/cni/bin/keelson", $"{NoPod}.*(plugin|network)"),
             Hidden("$(command -v nft)", "FAULT +services +a new Service does not work on m2"),
