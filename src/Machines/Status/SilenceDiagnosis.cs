@@ -115,7 +115,7 @@ internal static class SilenceDiagnosis
             "there, run `systemctl start keelson`. If it runs, `keelson status` there says why it does not connect")
         : Finding.Error(
             Topic,
-            $"{names} does not reach the masters' API port: its tunnel was lost although it has not stopped",
+            $"{names} does not reach the masters' API port: it is silent, and has not said that it stops",
             "check its line, its router and its firewall. It may also be off, or Keelson may hang there"));
 
     /// <param name="Key">Equal for machines that share a line.</param>
