@@ -11,6 +11,7 @@ namespace Keelson.NodeAgent.Images;
 /// <param name="listPods">The node's pods.</param>
 internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> listPods)
 {
+    /// <summary>The status warns of a failure until the next check, also if the runtime is back.</summary>
     private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(30);
 
     private Dictionary<string, ImageAge> _ages = new(StringComparer.Ordinal);
@@ -29,8 +30,7 @@ internal sealed class ImageCleanup(AgentContext agent, Func<IEnumerable<Pod>> li
             catch (Exception exception) when (exception is RuntimeException or IOException)
             {
                 agent.Logger.ImageCleanupFailed(agent.NodeName, exception.Message);
-                // The status warns until the next check.
-                pause = pause < RetryMax ? pause : RetryMax;
+                pause = TimeSpan.FromTicks(Math.Min(pause.Ticks, RetryMax.Ticks));
             }
 
             await Task.Delay(pause, agent.Time, cancellation);
