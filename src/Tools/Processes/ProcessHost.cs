@@ -41,8 +41,8 @@ internal sealed class ProcessHost : IDisposable
     /// <returns>The exit code.</returns>
     public async Task<int> ReportStoreFailureAsync(string outcome, string advice = "")
     {
-        await System.Console.Error.WriteLineAsync(
-            $"{outcome}: {Logger.LastCriticalCause?.ReplaceLineEndings(" ") ?? "see the log above"}{advice}");
+        string cause = Logger.LastCriticalCause?.ReplaceLineEndings(" ").TrimEnd('.') ?? "see the log above";
+        await System.Console.Error.WriteLineAsync($"{outcome}: {cause}{advice}");
         return ExitCode.Failure;
     }
 
