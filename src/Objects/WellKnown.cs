@@ -13,6 +13,7 @@ internal static class WellKnown
     public const string BetaZoneLabel = "failure-domain.beta.kubernetes.io/zone";
     public const string BetaRegionLabel = "failure-domain.beta.kubernetes.io/region";
     public const string ServiceNameLabel = "kubernetes.io/service-name";
+    public const string StatefulPodLabel = "statefulset.kubernetes.io/pod-name";
     public const string HeadlessLabel = "service.kubernetes.io/headless";
 
     public const string NodeLeaseNamespace = "kube-node-lease";
@@ -34,6 +35,9 @@ internal static class WellKnown
     public const string LastErrorAnnotation = "node.keelson/last-error";
     public const string NetworkPluginAnnotation = "node.keelson/network-plugin";
     public const string UnusedNetworkPluginAnnotation = "node.keelson/unused-network-plugin";
+
+    /// <summary>The cause in the Status of a proxied request whose backend has not responded in time.</summary>
+    public const string BackendTimeoutCause = "BackendTimeout";
 
     /// <summary>The type of Keelson's own CNI plugin, as <see cref="NetworkPluginAnnotation"/> has it.</summary>
     public const string OwnNetworkPlugin = "keelson";

@@ -230,7 +230,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Everything works, but somebody should act.
+          summary: The cluster works, but somebody should act.
           description: '`keelson status` on a master shows the warning in "{{ $labels.topic }}", and what to do.'
 
       - alert: keelsonStatusIsUnknown

@@ -2,8 +2,10 @@ using System.Buffers;
 using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Net;
+using System.Net.Sockets;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport;
+using Keelson.Objects;
 using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;
@@ -61,7 +63,11 @@ internal sealed class ProxiedResponse(Backend backend, string prefix) : Response
                 : exception.GetBaseException().Message;
             StatusError error = isUpgrade
                 ? Failure($"error dialing backend: {why}")
-                : StatusErrors.Unavailable($"error trying to reach service: {why}") with { RetryAfterSeconds = 0 };
+                : StatusErrors.Unavailable($"error trying to reach service: {why}") with
+                {
+                    RetryAfterSeconds = 0,
+                    Causes = HasTimedOut(exception) ? [new() { Reason = WellKnown.BackendTimeoutCause }] : [],
+                };
             await OfError(error).SendAsync(http, cancellation);
         }
         catch (Exception exception) when (exception is IOException or InvalidDataException && http.Response.HasStarted)
@@ -70,6 +76,9 @@ internal sealed class ProxiedResponse(Backend backend, string prefix) : Response
             http.Abort();
         }
     }
+
+    private static bool HasTimedOut(Exception exception) =>
+        exception.GetBaseException() is TimeoutException or SocketException { SocketErrorCode: SocketError.TimedOut };
 
     private static StatusError Failure(string message) => new(StatusCodes.Status500InternalServerError, "", message);
 

@@ -1,6 +1,7 @@
 using Keelson.Controllers.History;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
+using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 
@@ -12,8 +13,6 @@ namespace Keelson.Controllers.StatefulSets;
 /// </summary>
 internal static class StatefulPods
 {
-    private const string NameLabel = "statefulset.kubernetes.io/pod-name";
-
     public static Pod Of(StatefulSet set, long ordinal, string revision, PodTemplateSpec template)
     {
         Pod pod = PodsToCreate.Of(set, template);
@@ -38,7 +37,7 @@ internal static class StatefulPods
         bool hasVolumes = (set.Spec.VolumeClaimTemplates ?? []).TrueForAll(template =>
             pod.Spec.Volumes?.Find(volume => volume.Name == template.Metadata.Name)?.PersistentVolumeClaim?.ClaimName
             == StatefulClaims.NameOf(template, pod));
-        if (hasVolumes && pod.Metadata.Labels?.GetValueOrDefault(NameLabel) == pod.Metadata.Name)
+        if (hasVolumes && pod.Metadata.Labels?.GetValueOrDefault(WellKnown.StatefulPodLabel) == pod.Metadata.Name)
         {
             return [];
         }
@@ -67,7 +66,7 @@ internal static class StatefulPods
 
     private static void Label(StatefulSet set, Pod pod)
     {
-        (pod.Metadata.Labels ??= [])[NameLabel] = pod.Metadata.Name;
+        (pod.Metadata.Labels ??= [])[WellKnown.StatefulPodLabel] = pod.Metadata.Name;
         pod.Metadata.Labels["apps.kubernetes.io/pod-index"] =
             Ordinals.In(set, pod).ToString(CultureInfo.InvariantCulture);
     }

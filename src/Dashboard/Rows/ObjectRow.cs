@@ -95,7 +95,11 @@ internal sealed record PodDetails(string Node, int Restarts, string Container, I
     public IReadOnlyList<string> Claims { get; init; } = [];
 }
 
-internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts);
+internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts)
+{
+    [JsonIgnore]
+    public bool IsIntendedEmpty { get; init; }
+}
 
 /// <param name="IsReady">Whether the Service has a ready endpoint.</param>
 /// <param name="HasPorts">False if its pods lack the ports that the Service names.</param>

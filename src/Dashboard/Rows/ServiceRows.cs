@@ -1,3 +1,4 @@
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 
@@ -14,7 +15,10 @@ internal static class ServiceRows
         { Spec.Selector: { Count: > 0 } selector } =>
             ObjectRow.Of(service, new(Health.Good, "Available")) with
             {
-                Service = new ServiceDetails(selector, service.Spec.Ports is { Count: > 0 }),
+                Service = new ServiceDetails(selector, service.Spec.Ports is { Count: > 0 })
+                {
+                    IsIntendedEmpty = Intention.IsMarked(service.Metadata),
+                },
             },
         _ => ObjectRow.Of(service, new(Health.Idle, "No selector")),
     };
@@ -22,7 +26,7 @@ internal static class ServiceRows
     /// <summary>An endpoint whose readiness is unknown counts as ready (discovery/v1: EndpointConditions).</summary>
     public static ObjectRow Of(EndpointSlice slice) => ObjectRow.Of(slice, new(Health.Idle, "")) with
     {
-        Owner = slice.Metadata.Labels?.GetValueOrDefault("kubernetes.io/service-name") is { } service
+        Owner = slice.Metadata.Labels?.GetValueOrDefault(WellKnown.ServiceNameLabel) is { } service
             ? ObjectRow.IdOf("Service", slice.Metadata.Namespace, service)
             : null,
         Slice = new SliceDetails(

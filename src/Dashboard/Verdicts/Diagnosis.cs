@@ -44,6 +44,8 @@ internal sealed record StatusFinding(
 
     public bool IsOfStore => Topic.StartsWith("store", StringComparison.Ordinal) || Topic == "arbiter";
 
+    public bool IsOfApplication => Topic == "applications";
+
     public string Title => Topic.Length > 0 ? $"{char.ToUpperInvariant(Topic[0])}{Topic[1..]}" : "Cluster";
 
     public Verdict ToVerdict() => new(

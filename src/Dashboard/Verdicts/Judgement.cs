@@ -140,7 +140,7 @@ internal sealed class Judgement
         return new(finding.Title, finding.ToVerdict(), finding.Health == Health.Bad ? OfFault : OfWarning)
         {
             Subject = node?.Id,
-            View = finding.IsOfStore ? "store" : "nodes",
+            View = finding.IsOfStore ? "store" : finding.IsOfApplication ? "workloads" : "nodes",
             Pods = finding.Topic == "nodes" ? (finding.Machines ?? []).Sum(PodsOn) : 0,
             // What stands between backticks is a command, unless it is a single word.
             Commands =
@@ -224,9 +224,15 @@ internal sealed class Judgement
     private ClusterSummary Summarize()
     {
         IReadOnlyList<StatusFinding> findings = _facts.Diagnosis.Findings;
-        Problem[] problems = [.. FindOwnProblems(), .. findings.Where(static each => each.IsProblem).Select(ProblemOf)];
+        bool hasCards = Rows.Any(static row => row.Problems is { Count: > 0 });
+        Problem[] problems =
+        [
+            .. FindOwnProblems(),
+            // The cards of the objects themselves say more about an application.
+            .. findings.Where(each => each.IsProblem && !(each.IsOfApplication && hasCards)).Select(ProblemOf),
+        ];
         string[] gaps = [.. FindUnchecked()];
-        bool hasProblems = problems.Length > 0 || Rows.Any(static row => row.Problems is { Count: > 0 });
+        bool hasProblems = problems.Length > 0 || hasCards;
         IEnumerable<Problem> store =
             findings.Where(each => each.IsOfStore && (each.IsProblem || _doubt is null)).Select(ProblemOf);
         return new(_facts.Server, _facts.Namespace, _facts.Version, FindHeadline(hasProblems, gaps.Length == 0))

@@ -1,13 +1,11 @@
 using Keelson.Dashboard.Rows;
+using Keelson.Objects;
 
 namespace Keelson.Dashboard.Verdicts;
 
 /// <summary>Says whether a Service leads anywhere, and from the pods that it selects, why not.</summary>
 internal static class ServiceVerdicts
 {
-    /// <summary>A StatefulSet gives this label to each pod, and so has it in no template.</summary>
-    private const string PodName = "statefulset.kubernetes.io/pod-name";
-
     public static Verdict Judge(KnownObjects known, ObjectRow row, ServiceDetails service)
     {
         if (known.OwnedBy(row, "EndpointSlice")
@@ -41,6 +39,7 @@ internal static class ServiceVerdicts
                 pods.Select(static pod => pod.Since).Append(row.Created).Max()),
             _ when pods.Any(static pod => pod.Health == Health.Bad) =>
                 Without("None of the pods that it selects is ready.", row.Created),
+            [] when service.IsIntendedEmpty => new(Health.Idle, "No pods", "That is marked as intended."),
             [] when workloads is [] => Without($"No running pod has the labels {labels}.", row.Created),
             [] when Array.Find(wanting, each => known.JudgeWorkload(each).Health == Health.Bad) is { } stuck =>
                 Without($"The {stuck.Kind} {stuck.Name} has no pods.", row.Created),
@@ -49,8 +48,9 @@ internal static class ServiceVerdicts
         };
     }
 
+    /// <summary>A StatefulSet labels each pod with its name, which no template has.</summary>
     private static bool IsSelected(ObjectRow row, ServiceDetails service) => row.Labels is { } labels
-        && service.Selector.All(pair => row.Kind == "StatefulSet" && pair.Key == PodName
+        && service.Selector.All(pair => row.Kind == "StatefulSet" && pair.Key == WellKnown.StatefulPodLabel
             ? pair.Value.StartsWith($"{row.Name}-", StringComparison.Ordinal)
             : labels.GetValueOrDefault(pair.Key) == pair.Value);
 }

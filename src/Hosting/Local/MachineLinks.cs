@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Keelson.Base.Net;
 using Keelson.Client.Failover;
+using Keelson.Objects;
 using Keelson.Rpc.Certificates;
 using Keelson.StoreServer.Membership;
 
@@ -69,23 +70,26 @@ internal sealed class MachineLinks(string directory, MachineRole role) : IDispos
             return null;
         }
 
-        string reason = ReasonIn(await response.Content.ReadAsStringAsync(cancellation));
+        (string reason, bool hasTimedOut) = ReadError(await response.Content.ReadAsStringAsync(cancellation));
+        string message = $"{reason[..Math.Min(reason.Length, ReasonLengthMax)]} ({(int)response.StatusCode})";
         throw new HttpRequestException(
-            $"{reason[..Math.Min(reason.Length, ReasonLengthMax)]} ({(int)response.StatusCode})",
-            inner: null,
-            response.StatusCode);
+            message, hasTimedOut ? new TimeoutException(message) : null, response.StatusCode);
     }
 
     /// <summary>An API server sends a Status, and a machine plain text.</summary>
-    private static string ReasonIn(string body)
+    private static (string Reason, bool HasTimedOut) ReadError(string body)
     {
         try
         {
-            return body.StartsWith('{') ? $"{JsonNode.Parse(body)?["message"]}" : body.Trim();
+            return body.StartsWith('{') && JsonNode.Parse(body) is { } status
+                ? ($"{status["message"]}", status["details"] is JsonObject details
+                    && details["causes"] is JsonArray and [JsonObject cause]
+                    && $"{cause["reason"]}" == WellKnown.BackendTimeoutCause)
+                : (body.Trim(), false);
         }
         catch (JsonException)
         {
-            return body.Trim();
+            return (body.Trim(), false);
         }
     }
 

@@ -33,6 +33,7 @@ internal static class TimedQuery
     private static FailureKind KindOf(Exception? exception) => exception switch
     {
         null => FailureKind.Other,
+        TimeoutException => FailureKind.TimedOut,
         UnknownAuthorityException => FailureKind.UnknownAuthority,
         _ when MachineRegister.ProvesRemoval(exception) => FailureKind.Removed,
         ApiException { Code: 401 } => FailureKind.Unauthorized,

@@ -17,8 +17,7 @@ internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOn
 
     public WaitingWork Waiting { get; init; } = WaitingWork.None;
 
-    /// <summary>Those whose selector matches no running pod, with their namespaces.</summary>
-    public IReadOnlyList<string> EmptyServices { get; init; } = [];
+    public IReadOnlyList<EmptyService> EmptyServices { get; init; } = [];
 
     /// <summary>Those that have lasted.</summary>
     public IReadOnlyList<ReadyEndpoint> WrongEndpoints { get; init; } = [];

@@ -1,5 +1,6 @@
 using System.Net;
 using Keelson.Base.Codec;
+using Keelson.Client;
 using Keelson.NodeAgent.Checks;
 using Keelson.Objects;
 using Keelson.Objects.DiscoveryV1;
@@ -25,16 +26,16 @@ internal static class EndpointTruth
         Read(slice),
         slice.Metadata.OwnerReferences?.Find(static each => each.Kind == "Service") is { } owner
             && !WellKnown.IsOfCheck(slice.Metadata.Namespace, slice.Metadata.Name)
-            ? $"{slice.Metadata.Namespace}/{owner.Name}"
+            ? new ObjectKey(slice.Metadata.Namespace, owner.Name)
             : null,
         IsEmpty: slice.Endpoints is null or []);
 
     /// <summary>The controller keeps an empty slice for a Service whose selector matches no running pod.</summary>
-    public static string[] FindEmptyServices(IEnumerable<SliceFacts> slices) =>
+    public static ObjectKey[] FindEmptyServices(IEnumerable<SliceFacts> slices) =>
     [
         .. from slice in slices
            where slice.Owner is not null
-           group slice by slice.Owner into same
+           group slice by slice.Owner!.Value into same
            where same.All(static each => each.IsEmpty)
            select same.Key,
     ];
@@ -62,5 +63,5 @@ internal static class EndpointTruth
 /// <param name="Pod">With its namespace; null if the endpoint names none.</param>
 internal sealed record ReadyEndpoint(string Namespace, string Service, string Slice, string Address, string? Pod);
 
-/// <param name="Owner">The Service for which the controller has written it, with its namespace; otherwise null.</param>
-internal sealed record SliceFacts(ReadyEndpoint[] Ready, string? Owner, bool IsEmpty);
+/// <param name="Owner">The Service for which the controller has written it; otherwise null.</param>
+internal sealed record SliceFacts(ReadyEndpoint[] Ready, ObjectKey? Owner, bool IsEmpty);

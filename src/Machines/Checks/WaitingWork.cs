@@ -30,8 +30,8 @@ internal sealed record WaitingWork(
         var pending = new ListOptions { FieldSelector = "status.phase=Pending", Limit = ListedMax };
         WaitingPod[] pods = await (await client.ListAsync<Pod>("", pending, end)).Items.ToAsyncEnumerable()
             .Where(pod => pod.Metadata.DeletionTimestamp is null && now - pod.Metadata.CreationTimestamp >= StartMax
-                && !WellKnown.IsOfCheck(pod.Metadata.Namespace, pod.Metadata.Name))
-            .Select(async (Pod pod, CancellationToken stop) => await DescribeAsync(client, pod, stop))
+                && !WellKnown.IsOfCheck(pod.Metadata.Namespace, pod.Metadata.Name) && !Intention.IsMarked(pod.Metadata))
+            .OrderBy(IsQueued).Select(async (Pod pod, CancellationToken stop) => await DescribeAsync(client, pod, stop))
             .OfType<WaitingPod>().Take(DescribedMax).ToArrayAsync(end);
         Event? refusal = await FindLastWarningAsync(client, "default", "reason=FailedCreate", end);
         string? refused = refusal is { InvolvedObject: var owner } && now - refusal.LastTimestamp < RetryMax
@@ -39,6 +39,9 @@ internal sealed record WaitingWork(
             : null;
         return new WaitingWork(pods, await ListClaimsWithoutClassAsync(client, end), refused);
     }
+
+    private static bool IsQueued(Pod pod) => pod.Spec.NodeName.Length == 0
+        && pod.Metadata.OwnerReferences?.Exists(static owner => owner.Kind == "Job") == true;
 
     /// <summary>Null for a pod that is only slow, or whose own program has not finished or keeps failing.</summary>
     private static async Task<WaitingPod?> DescribeAsync(ApiClient client, Pod pod, CancellationToken end)
@@ -54,7 +57,10 @@ internal sealed record WaitingWork(
             ? pod.Status.Conditions?.Find(static each => each.Reason == "Unschedulable")?.Message
             : all.Select(static each => each.State.Waiting?.Message).FirstOrDefault(static text => text?.Length > 0)
                 ?? (await FindLastWarningAsync(client, pod.Metadata.Namespace, own, end))?.Message;
-        return reason is null ? null : new($"{pod.Metadata.Namespace}/{pod.Metadata.Name}", pod.Spec.NodeName, reason);
+        return reason is null ? null : new(new(pod.Metadata.Namespace, pod.Metadata.Name), pod.Spec.NodeName, reason)
+        {
+            IsQueued = IsQueued(pod),
+        };
     }
 
     private static async Task<Event?> FindLastWarningAsync(
@@ -75,6 +81,9 @@ internal sealed record WaitingWork(
     }
 }
 
-/// <param name="Name">With its namespace.</param>
 /// <param name="Node">Empty if it fits none.</param>
-internal sealed record WaitingPod(string Name, string Node, string Reason);
+internal sealed record WaitingPod(ObjectKey Name, string Node, string Reason)
+{
+    /// <summary>Jobs are often submitted faster than there is room for their pods.</summary>
+    public bool IsQueued { get; init; }
+}

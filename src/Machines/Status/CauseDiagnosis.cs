@@ -77,7 +77,7 @@ internal static class CauseDiagnosis
         { Kind: CheckKinds.Inodes } => Finding.Warn(
             Topic,
             $"on {names}, the disk of {suspect.Target} has no inodes left",
-            "delete files on it, whatever their size: `du --inodes` finds folders with many"),
+            Remedies.FreeInodes),
         _ => null,
     };
 }

@@ -1,3 +1,4 @@
+using Keelson.Hosting.Flags;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
 using Keelson.Objects;
@@ -61,9 +62,10 @@ internal sealed record CheckSubject(string Kind, string Topic)
         },
         new(CheckKinds.Token, "pods' access")
         {
-            Failed = static (machines, _) => $"the API on {machines} refuses a pod's token that was just signed",
-            Advice = "all masters need the same pki/service-accounts.key, the same --service-account flags, and the "
-                + "right time. Copy that file from a master on which pods work, and restart the other",
+            Failed = static (machines, _) => $"the API on {machines} refuses a pod's token that a master has just signed",
+            Advice = "all masters need the right time, the same --service-account flags, and the same output of "
+                + $"{Remedies.Quote("sha256sum", SharedFlags.KeyPathIn(facts.Directory))}. If one master has another "
+                + "key than the rest, copy theirs to it and restart it. That may be the one that has signed",
         },
         new(CheckKinds.Roles, "roles")
         {

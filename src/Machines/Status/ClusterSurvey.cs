@@ -12,9 +12,6 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
     /// <summary>All nodes together get this many timeouts, so that thousands of silent ones take no hour.</summary>
     private const int TimeoutsForNodes = 10;
 
-    /// <summary>An error that takes longer is the end of a wait.</summary>
-    private static readonly TimeSpan RefusalMax = TimeSpan.FromSeconds(5);
-
     /// <inheritdoc cref="MachineSurvey.ReportPath"/>
     public required string ReportPath { get; init; }
 
@@ -129,7 +126,7 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
                 return machine with { Response = new(null, reason) };
             }
 
-            MachineResponse response = await AskNodeAsync(links, server, node.Name);
+            MachineResponse response = await AskAsync(end => links.AskNodeAsync(server, node.Name, ReportPath, end));
             // A master gives its report elsewhere, so the lack of one here says nothing about its release.
             bool isStranger = node.IsMaster && response.IsUnsupported;
             return machine with
@@ -137,16 +134,6 @@ internal sealed class ClusterSurvey(MachineFacts facts, ClusterSettings cluster,
                 Response = isStranger ? new(null, new("it is no master of this cluster")) : response,
             };
         });
-    }
-
-    /// <summary>An API server that gives up on a silent node before the caller does says so only in words.</summary>
-    private async Task<MachineResponse> AskNodeAsync(MachineLinks links, string server, string node)
-    {
-        long started = time.GetTimestamp();
-        MachineResponse response = await AskAsync(end => links.AskNodeAsync(server, node, ReportPath, end));
-        return response.Error is { Kind: FailureKind.Other } error && time.GetElapsedTime(started) > RefusalMax
-            ? response with { Error = error with { Kind = FailureKind.TimedOut } }
-            : response;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Keelson.Client;
 
 namespace Keelson.Machines.Status;
 
@@ -39,6 +40,8 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
             + (all.Length > NamedMax ? $" and {all.Length - NamedMax} more" : "");
     }
 
+    public static string List(IEnumerable<ObjectKey> keys) => List(keys.Select(static key => $"{key}"));
+
     /// <summary>The same text whichever of the two comes first.</summary>
     public static string Pair(string one, string other) =>
         string.CompareOrdinal(one, other) < 0 ? $"{one} and {other}" : $"{other} and {one}";
@@ -72,7 +75,7 @@ internal enum FindingSeverity
     /// <summary>It cannot be tried in this cluster, so it is neither known to work nor known to fail.</summary>
     Unchecked,
 
-    /// <summary>Everything works, but somebody should act.</summary>
+    /// <summary>The cluster works, but somebody should act.</summary>
     Warning,
 
     Fault,

@@ -31,11 +31,14 @@ internal static class MachineDiagnosis
     {
         { HeldBy: { } restorer } => [OfHold(restorer, facts).About(facts.OwnName)],
         { Verdict.StaysOut: true } => [.. StoreDiagnosis.OfVerdict(facts), .. DiskDiagnosis.OfLosses(facts)],
-        _ => WithClocks(OfAll(facts), facts),
+        _ => WithCausesFirst(OfAll(facts), facts),
     };
 
-    private static Finding[] WithClocks(Finding[] findings, MachineFacts facts) =>
-        [.. findings, .. CauseDiagnosis.OfClocks(findings, facts)];
+    private static Finding[] WithCausesFirst(Finding[] findings, MachineFacts facts) =>
+    [
+        .. findings.Concat(CauseDiagnosis.OfClocks(findings, facts))
+            .OrderBy(static finding => finding.Topic != CauseDiagnosis.Topic),
+    ];
 
     private static Finding OfHold(string restorer, MachineFacts facts) => Finding.Error(
         OwnTopic,
@@ -64,7 +67,7 @@ internal static class MachineDiagnosis
         .. BackendDiagnosis.Of(facts),
         .. WireGuardDiagnosis.Of(facts),
         .. VxlanDiagnosis.Of(facts),
-        .. facts.Policies?.Diagnose() ?? [],
+        .. facts.Policies?.Diagnose(facts) ?? [],
         .. CheckDiagnosis.Of(facts),
         .. VolumeDiagnosis.Of(facts),
         .. AboutOwn(facts, TaskDiagnosis.Of(facts)),
@@ -201,7 +204,7 @@ internal static class MachineDiagnosis
             yield return Finding.Warn(
                 Topic,
                 $"the disk of {facts.Directory} has only {facts.Inodes.Free} of its {facts.Inodes.All} inodes left",
-                "delete files on it, whatever their size: `du --inodes` finds folders with many");
+                Remedies.FreeInodes);
         }
     }
 

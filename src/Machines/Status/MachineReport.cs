@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Local.Life;
 using Keelson.NodeAgent.Network.Routes;
@@ -45,7 +46,7 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     public IReadOnlyList<string>? Tunnels { get; init; }
 
     /// <summary>Why nodes have no tunnel to this master, as far as it knows; null on other machines.</summary>
-    public IReadOnlyDictionary<string, string>? TunnelLacks { get; init; }
+    public IReadOnlyList<TunnelLack>? TunnelLacks { get; init; }
 
     /// <summary>Null unless it is a master that knows of a machine which has lost its name.</summary>
     public IReadOnlyList<RevokedMachine>? Revoked { get; init; }
@@ -97,7 +98,7 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
 
     private object?[] ListItems() =>
     [
-        .. Peers, .. Findings, .. Tunnels ?? [], .. TunnelLacks?.Values ?? [], .. Revoked ?? [],
+        .. Peers, .. Findings, .. Tunnels ?? [], .. TunnelLacks ?? [], .. Revoked ?? [],
         .. Volumes?.Names ?? [], .. Volumes?.Released ?? [],
         .. WireGuard?.Silent ?? [], .. WireGuard?.Relayed.Values ?? [], .. Vxlan?.Silent ?? [], .. Vxlan?.Cut ?? [],
     ];

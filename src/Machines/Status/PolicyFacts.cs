@@ -3,6 +3,7 @@ using Keelson.Hosting.Flags;
 using Keelson.Hosting.Nodes;
 using Keelson.Network.Policies;
 using Keelson.Network.Routes;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.NetworkingV1;
@@ -13,16 +14,17 @@ namespace Keelson.Machines.Status;
 /// <param name="SecondEngines">The plugins that enforce policies although the nodes do so too.</param>
 /// <param name="WithoutDns">The namespaces whose rule for DNS selects nothing.</param>
 /// <param name="NameServer">The address of the nodes' DNS server, as a network.</param>
+/// <param name="DenyingDns">The policies whose pods resolve no name, unless that is marked as intended.</param>
 internal sealed record PolicyFacts(
-    IReadOnlyList<string> SecondEngines, IReadOnlyList<string> WithoutDns, string NameServer)
+    IReadOnlyList<string> SecondEngines,
+    IReadOnlyList<string> WithoutDns,
+    string NameServer,
+    IReadOnlyList<ObjectKey> DenyingDns)
 {
     private const string Topic = "policies";
 
     /// <summary>The CNI types of the plugins that enforce NetworkPolicies by default.</summary>
     private static readonly string[] Engines = ["antrea", "calico", "cilium-cni"];
-
-    /// <inheritdoc cref="DnsRules.FindDenying"/>
-    public IReadOnlyList<string> DenyingDns { get; init; } = [];
 
     /// <summary>Null if there are no policies.</summary>
     /// <param name="list">Lists all policies.</param>
@@ -40,10 +42,15 @@ internal sealed record PolicyFacts(
             return null;
         }
 
-        string[] denying = [.. DnsRules.FindDenying(policies)];
+        ObjectKey[] denying =
+        [
+            .. from policy in DnsRules.FindDenying(policies)
+               where !Intention.IsMarked(policy.Metadata)
+               select new ObjectKey(policy.Metadata.Namespace, policy.Metadata.Name),
+        ];
         if (engines.Length == 0 && IsOn(FlagNames.NetworkPolicy))
         {
-            return new PolicyFacts([], [], "") { DenyingDns = denying };
+            return new PolicyFacts([], [], "", denying);
         }
 
         var dnsPods = new ListOptions { LabelSelector = $"{DnsRules.Label}={DnsRules.Value}", Limit = 1 };
@@ -53,13 +60,11 @@ internal sealed record PolicyFacts(
         return new PolicyFacts(
             IsOn(FlagNames.NetworkPolicy) ? engines : [],
             isServedByNodes ? [.. DnsRules.FindLabelsOnly(policies, server)] : [],
-            $"{PodRanges.Only(server)}")
-        {
-            DenyingDns = denying,
-        };
+            $"{PodRanges.Only(server)}",
+            denying);
     }
 
-    public IEnumerable<Finding> Diagnose()
+    public IEnumerable<Finding> Diagnose(MachineFacts facts)
     {
         if (SecondEngines.Count > 0)
         {
@@ -72,10 +77,11 @@ internal sealed record PolicyFacts(
 
         if (DenyingDns.Count > 0)
         {
-            yield return Finding.Unchecked(
+            yield return Finding.Warn(
                 Topic,
                 $"the pods that {Finding.List(DenyingDns)} selects resolve no name, because no egress rule in their "
-                    + "namespace allows DNS. That may be intended");
+                    + "namespace allows DNS",
+                $"add an egress rule for port 53. {facts.MarkIntended("networkpolicy", DenyingDns[0])}");
         }
 
         if (WithoutDns.Count > 0)

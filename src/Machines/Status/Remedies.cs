@@ -1,10 +1,14 @@
+using Keelson.Client;
 using Keelson.Hosting.Text;
+using Keelson.Objects;
 
 namespace Keelson.Machines.Status;
 
 /// <summary>The commands in advice. Each works as it is printed.</summary>
 internal static class Remedies
 {
+    public const string FreeInodes = "delete files on it, whatever their size: `du --inodes` finds folders with many";
+
     public static string Command(this MachineFacts facts, params string[] words) =>
         Quote(["keelson", .. words, "--data-dir", facts.Directory]);
 
@@ -17,6 +21,10 @@ internal static class Remedies
         "kubectl", "--kubeconfig", Path.Combine(facts.Directory, facts.IsNode ? "node.kubeconfig" : "admin.kubeconfig"),
         .. words,
     ]);
+
+    public static string MarkIntended(this MachineFacts facts, string kind, ObjectKey key) =>
+        "If this is intended, run "
+        + facts.Kubectl("annotate", "--overwrite", kind, "-n", key.Namespace, key.Name, $"{Intention.Annotation}=true");
 
     public static string Start(this MachineFacts facts) =>
         facts.IsInstalled ? "`systemctl start keelson`"

@@ -30,7 +30,7 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
     }
 
     /// <returns>The ready endpoints of all Services, and the Services that select no pod.</returns>
-    public async Task<(ReadyEndpoint[] Ready, string[] Empty)> ListEndpointsAsync()
+    public async Task<(ReadyEndpoint[] Ready, ObjectKey[] Empty)> ListEndpointsAsync()
     {
         (List<SliceFacts>? slices, _) = await TimedQuery.RunAsync(
             CheckPages.Patience,
@@ -39,6 +39,11 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
         slices ??= [];
         return ([.. slices.SelectMany(static slice => slice.Ready)], EndpointTruth.FindEmptyServices(slices));
     }
+
+    /// <inheritdoc cref="EmptyService.ReadAsync"/>
+    public async Task<List<EmptyService>> DescribeEmptyAsync(ObjectKey[] names) =>
+        (await TimedQuery.RunAsync(CheckPages.Patience, time, end => EmptyService.ReadAsync(client, names, end)))
+            .Response ?? [];
 
     /// <summary>Slices follow their pods with a delay, so only an endpoint that stays wrong counts.</summary>
     /// <param name="before">As they were before the nodes listed their pods.</param>

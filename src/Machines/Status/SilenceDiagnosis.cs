@@ -1,4 +1,3 @@
-using System.Collections.ObjectModel;
 using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
@@ -43,11 +42,16 @@ internal static class SilenceDiagnosis
             $"the masters refuse {names}, whose certificate has expired",
             $"run {facts.Command("token", "create")}, and the line that it prints there. Pods keep running"));
 
-    private static IEnumerable<string> ListNodes(MachineFacts facts, string lack) =>
-        from master in facts.Machines
-        from each in master.Report?.TunnelLacks ?? ReadOnlyDictionary<string, string>.Empty
-        where each.Value == lack
-        select each.Key;
+    /// <summary>The nodes whose latest contact with any master has ended for that reason.</summary>
+    private static IEnumerable<string> ListNodes(MachineFacts facts, string reason) =>
+        (from master in facts.Machines
+         from lack in master.Report?.TunnelLacks ?? []
+         group lack by lack.Node into same
+         where same.MinBy(static each => each.AgeSeconds)!.Reason == reason
+         select same.Key).Except(ListConnected(facts));
+
+    private static IEnumerable<string> ListConnected(MachineFacts facts) =>
+        facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? []);
 
     private static IEnumerable<Cause> OfLastErrors(MachineFacts facts) =>
         from machine in facts.Machines
@@ -99,7 +103,7 @@ internal static class SilenceDiagnosis
     private static IEnumerable<Cause> OfTunnels(MachineFacts facts)
     {
         HashSet<string> stopped = [.. ListNodes(facts, TunnelLack.Stopped)];
-        HashSet<string> open = [.. facts.Machines.SelectMany(static master => master.Report?.Tunnels ?? [])];
+        HashSet<string> open = [.. ListConnected(facts)];
         return from machine in facts.Machines
                where machine is { Role: MachineRole.Node, Report: null, IsKubelet: false }
                join node in facts.Nodes on machine.Name equals node.Name

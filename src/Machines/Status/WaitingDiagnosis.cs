@@ -4,25 +4,35 @@ using Keelson.NodeAgent.Checks;
 namespace Keelson.Machines.Status;
 
 /// <summary>
-/// Diagnoses what users wait for. That may be their own mistake, so it is a problem only together with a fact about the
-/// cluster. But it never lets the cluster pass for well.
+/// Diagnoses what users have asked for and not got. That may be their own mistake, so it is a warning and no fault,
+/// and it holds up no upgrade.
 /// </summary>
 internal static class WaitingDiagnosis
 {
     private const string Topic = "new pods";
+    private const string ApplicationsTopic = "applications";
 
     public static IEnumerable<Finding> Of(CheckFacts checks, MachineFacts facts) =>
     [
         .. OfTaints(checks.Waiting, facts),
         .. OfRefusals(checks, facts),
         .. OfClaims(checks.Waiting, facts),
-        .. OfServices(checks.EmptyServices),
-        .. from pod in checks.Waiting.Pods
-           group pod.Name by (pod.Node, pod.Reason) into same
-           let place = same.Key.Node.Length > 0 ? $"cannot start on {same.Key.Node}" : "cannot be placed"
-           select Finding.Unchecked(
-               Topic, $"{Finding.List(same)} {place}, through the cluster's fault or its own: {same.Key.Reason}"),
+        .. OfPods(checks.Waiting, facts),
+        .. OfServices(checks.EmptyServices, facts),
     ];
+
+    private static IEnumerable<Finding> OfPods(WaitingWork waiting, MachineFacts facts) =>
+        from pod in waiting.Pods
+        group pod.Name by (pod.Node, pod.Reason, pod.IsQueued) into same
+        let place = same.Key.Node.Length > 0 ? $"cannot start on {same.Key.Node}" : "cannot be placed"
+        let text = $"{Finding.List(same)} {place}: {same.Key.Reason}"
+        let first = same.First()
+        select same.Key.IsQueued
+            ? Finding.Unchecked(ApplicationsTopic, $"{text.TrimEnd('.')}. Pods of Jobs may only be waiting for room")
+            : Finding.Warn(
+                ApplicationsTopic,
+                text,
+                $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows the details");
 
     /// <summary>Some clusters reserve every node for certain pods.</summary>
     private static IEnumerable<Finding> OfTaints(WaitingWork waiting, MachineFacts facts)
@@ -53,15 +63,16 @@ internal static class WaitingDiagnosis
             "change the quota or the policy; "
                 + $"{facts.Kubectl("get", "events", "--field-selector", "reason=FailedCreate")} shows who is refused");
 
-    /// <summary>A workload may be scaled to zero on purpose.</summary>
-    private static IEnumerable<Finding> OfServices(IReadOnlyList<string> empty)
-    {
-        if (empty.Count > 0)
-        {
-            yield return Finding.Unchecked(
-                "services", $"no running pod matches the selector of {Finding.List(empty)}, so calls are refused");
-        }
-    }
+    private static IEnumerable<Finding> OfServices(IReadOnlyList<EmptyService> empty, MachineFacts facts) =>
+        from service in empty
+        group service.Name by service.IsExpected into same
+        let text = $"no running pod matches the selector of the Service {Finding.List(same)}, so calls are refused"
+        select same.Key
+            ? Finding.Unchecked(ApplicationsTopic, $"{text}. Its workload may be starting, or scaled to zero")
+            : Finding.Warn(
+                ApplicationsTopic,
+                text,
+                $"correct the selector, or the labels of its pods. {facts.MarkIntended("service", same.First())}");
 
     private static IEnumerable<Finding> OfClaims(WaitingWork waiting, MachineFacts facts)
     {

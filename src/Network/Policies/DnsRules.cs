@@ -32,10 +32,8 @@ internal static class DnsRules
             && !rules.Any(rule => rule.Peers.Count == 0 || rule.Peers.Any(peer => Contains(peer.IpBlock, server)))
         select rules.Key;
 
-    /// <summary>
-    /// The policies that restrict egress in a namespace where no rule could allow DNS, with their namespaces.
-    /// </summary>
-    public static IEnumerable<string> FindDenying(IEnumerable<NetworkPolicy> policies) =>
+    /// <summary>The policies that restrict egress in a namespace where no rule could allow DNS.</summary>
+    public static IEnumerable<NetworkPolicy> FindDenying(IEnumerable<NetworkPolicy> policies) =>
         from policy in policies
         where policy.Spec.PolicyTypes?.Contains(Direction.Egress.Type) == true
         group policy by policy.Metadata.Namespace into same
@@ -43,7 +41,7 @@ internal static class DnsRules
             (rule.Ports.Count == 0 || rule.Ports.Any(MayBeDns))
             && (rule.Peers.Count == 0 || same.Key == Namespace || rule.Peers.Any(LeavesItsNamespace)))
         from policy in same
-        select $"{same.Key}/{policy.Metadata.Name}";
+        select policy;
 
     private static bool MayBeDns(NetworkPolicyPort port) =>
         port.Port is not { Text: null, Number: var first } || (first <= Port && Port <= (port.EndPort ?? first));

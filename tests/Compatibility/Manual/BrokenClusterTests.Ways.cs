@@ -132,6 +132,24 @@ internal sealed partial class BrokenClusterTests
                 "kubectl create quota none --hard pods=0; sleep 2; kubectl create deployment late --image x; sleep 2",
                 "kubectl delete deployment/late quota/none",
                 "WARN +new pods +the namespace default refuses the pods of .*exceeded quota"),
+            new(
+                "m1",
+                "kubectl set selector service web-m3 app=wb-m3; sleep 2",
+                "kubectl set selector service web-m3 app=web-m3",
+                "WARN +applications +no running pod matches the selector of the Service default/web-m3"),
+            new(
+                "m1",
+                Apply("{apiVersion: v1, kind: Pod, metadata: {name: late}, spec: {containers: [{name: main, "
+                    + "image: 'localhost/shell:1', envFrom: [{secretRef: {name: gone}}]}]}}") + "; sleep 11",
+                "kubectl delete pod late",
+                "WARN +applications +default/late cannot start on .*gone"),
+            new(
+                "m1",
+                Apply("{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, "
+                    + "spec: {podSelector: {}, policyTypes: [Egress]}}"),
+                "kubectl annotate networkpolicy closed status.keelson/intended=true; keelson status; "
+                    + "kubectl delete networkpolicy closed",
+                "WARN +policies +the pods that default/closed selects resolve no name"),
             Lease("scheduler", "FAULT +scheduler +it makes no progress, although stranger has the lease"),
             Lease("controller", "FAULT +controllers +they make no progress, although stranger has the lease"),
             new(

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Keelson.Client;
 using Keelson.Hosting.Local;
 using Keelson.Machines.Checks;
 using Keelson.Machines.Plans;
@@ -141,11 +142,11 @@ internal sealed class CheckDiagnosisTests
     }
 
     [TestCase(null, FindingSeverity.Unchecked)]
-    [TestCase("shop/web", FindingSeverity.Warning)]
+    [TestCase("web", FindingSeverity.Warning)]
     public void Taints_OnAllOpenNodes_AreAProblem_IfAPodWaits(string? pod, FindingSeverity severity)
     {
         NodeFacts[] nodes = [.. Cluster.Nodes.Select(static node => node with { Taint = "oops:NoSchedule" })];
-        WaitingWork waiting = WaitingWork.None with { Pods = pod is null ? [] : [new(pod, "", "no node fits")] };
+        WaitingWork waiting = WaitingWork.None with { Pods = pod is null ? [] : [new(new("shop", pod), "", "no fit")] };
         MachineFacts facts = Cluster with { Nodes = nodes, Checks = new([], Nodes()) { Waiting = waiting } };
         nodes[0] = nodes[0] with { Taint = null, IsCordoned = true };
 
@@ -153,19 +154,22 @@ internal sealed class CheckDiagnosisTests
 
         Assert.That((line.Severity, line.Text.Contains("n1 (oops:NoSchedule)")), Is.EqualTo((severity, true)));
         nodes[0] = nodes[0] with { IsCordoned = false };
-        Assert.That(MachineDiagnosis.Of(facts).Select(static each => $"{each}"), Has.None.Match("^WARN|taint"));
+        Assert.That(MachineDiagnosis.Of(facts).Select(static each => $"{each}"), Has.None.Match("taint"));
     }
 
-    [Test]
-    public void Pod_ThatCannotStart_IsNamed_AndKeepsTheClusterFromBeingWell()
+    [TestCase("n1", false, "WARN .*shop/web cannot start on n1: the reason")]
+    [TestCase("", false, "WARN .*shop/web cannot be placed: the reason")]
+    [TestCase("", true, @"\? .*shop/web cannot be placed: the reason")]
+    public void Pod_ThatCannotStart_IsUnhealthy_ButHoldsUpNoUpgrade(string node, bool isQueued, string line)
     {
-        WaitingWork waiting = WaitingWork.None with { Pods = [new("shop/web", "n1", "proxyconnect: refused")] };
-        MachineFacts facts = Cluster with { Checks = new([], Nodes()) { Waiting = waiting } };
+        var pod = new WaitingPod(new("shop", "web"), node, "the reason") { IsQueued = isQueued };
+        MachineFacts facts = Cluster with { Checks = new([], Nodes()) { Waiting = new([pod], [], null) } };
 
         var page = new StatusPage(facts, MachineDiagnosis.Of(facts));
 
-        Assert.That(page.ToText(), Does.Match("shop/web cannot start on n1.*proxyconnect").And.Not.Contain("All is"));
-        Assert.That(page.IsHealthy, "it may be the pod's own mistake");
+        Assert.That(page.ToText(), Does.Match(line).And.Not.Contain("All is"));
+        Assert.That(page.IsHealthy, Is.EqualTo(isQueued));
+        Assert.That(Examination.Of(facts, page.Findings).Problems, Is.Empty);
     }
 
     [Test]
@@ -181,10 +185,10 @@ internal sealed class CheckDiagnosisTests
     [Test]
     public void Service_HasNoPod_OnlyIfAllSlicesOfItsControllerAreEmpty()
     {
-        SliceFacts[] slices =
-            [new([], "shop/typo", true), new([], "shop/web", true), new([], "shop/web", false), new([], null, true)];
+        (ObjectKey typo, ObjectKey web) = (new("shop", "typo"), new("shop", "web"));
+        SliceFacts[] slices = [new([], typo, true), new([], web, true), new([], web, false), new([], null, true)];
 
-        Assert.That(EndpointTruth.FindEmptyServices(slices), Is.EqualTo(["shop/typo"]));
+        Assert.That(EndpointTruth.FindEmptyServices(slices), Is.EqualTo([typo]));
     }
 
     [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-0", false)]

@@ -1,4 +1,5 @@
 using System.Text;
+using Keelson.Client;
 using Keelson.Etcd;
 using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
@@ -118,6 +119,44 @@ internal sealed class MasterChecksTests : HostFixture
         CheckResult result = (await CheckAsync(host))[1];
         Assert.That(result.Target, Is.EqualTo(target));
         Assert.That(result.Detail, Does.Contain("absent"));
+    }
+
+    [Test]
+    public async Task Service_WithoutPods_IsExpected_OnlyIfItSelectsAWorkload_AndLeftOut_IfIntended()
+    {
+        await using ControlPlaneHost host = await StartAsync(Options);
+        Dictionary<string, string> web = new() { ["app"] = "web" };
+        await host.Admin.CreateAsync(new Deployment
+        {
+            Metadata = { Namespace = "default", Name = "web" },
+            Spec =
+            {
+                Replicas = 0,
+                Selector = new() { MatchLabels = web },
+                Template = { Metadata = { Labels = web }, Spec = { Containers = [new() { Name = "a", Image = "b" }] } },
+            },
+        });
+        string[] names = ["intended", "typo", "web"];
+        foreach (string name in names)
+        {
+            await host.Admin.CreateAsync(new Service
+            {
+                Metadata =
+                {
+                    Namespace = "default",
+                    Name = name,
+                    Annotations = new() { ["status.keelson/intended"] = name == "intended" ? "true" : "false" },
+                },
+                Spec = { Selector = new() { ["app"] = name }, Ports = [new() { Port = 80 }] },
+            });
+        }
+
+        List<EmptyService> empty =
+            await EmptyService.ReadAsync(host.Admin, names.Select(name => new ObjectKey("default", name)), default);
+
+        Assert.That(
+            empty.Select(static each => (each.Name.Name, each.IsExpected)),
+            Is.EqualTo([("typo", false), ("web", true)]));
     }
 
     private async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)

@@ -32,14 +32,14 @@ internal sealed class PolicyFactsTests : HostFixture
                 [new NodeFacts("n1", "") { NetworkPlugin = plugin }],
                 () => Task.FromResult<List<NetworkPolicy>>([policy]),
                 CancellationToken.None);
-            return string.Join('\n', facts?.Diagnose() ?? []);
+            return string.Join('\n', facts?.Diagnose(ClusterSample.Of("m1")) ?? []);
         }
 
         const string Off = "--network-policy=false";
         Assert.That(await DiagnoseAsync("keelson", "", byLabels), Is.Empty);
         Assert.That(
             await DiagnoseAsync("keelson", "", new NetworkPolicyPeer { PodSelector = new() }),
-            Does.StartWith("?").And.Contain("no egress rule in their namespace allows DNS"));
+            Does.StartWith("WARN").And.Contain("no egress rule in their namespace allows DNS"));
         Assert.That(await DiagnoseAsync("flannel", "", byLabels), Is.Empty);
         Assert.That(await DiagnoseAsync("calico", "", byAddress), Does.Contain(Off).And.Not.Contain("DNS"));
         Assert.That(await DiagnoseAsync("", Off, byLabels), Does.Contain("in shop").And.Contain("10.96.0.10/32"));

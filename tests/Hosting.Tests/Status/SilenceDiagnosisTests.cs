@@ -1,4 +1,5 @@
 using System.Net;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Machines.Checks;
 using Keelson.Machines.Status;
 
@@ -37,6 +38,18 @@ internal sealed class SilenceDiagnosisTests
         Diagnose(Nothing, Silent(static node => node with { HasWireGuard = true }, lack)).Single(),
         Does.StartWith(text));
 
+    [TestCase(5, "n1 does not reach the masters")]
+    [TestCase(500, "Keelson was stopped on n1")]
+    public void HiddenNode_IsJudged_ByTheMasterThatHasHeardItLast(int lostSecondsAgo, string text)
+    {
+        MachineFacts facts = Silent(
+            static node => node with { HasWireGuard = true },
+            TunnelLack.Stopped,
+            new("n1", TunnelLack.Lost, lostSecondsAgo));
+
+        Assert.That(Diagnose(Nothing, facts).Single(), Does.StartWith(text));
+    }
+
     [TestCase(true, 1)]
     [TestCase(false, 0)]
     public void PeerPort_IsBlamed_OnlyIfTheApiResponds(bool responds, int count)
@@ -55,12 +68,15 @@ internal sealed class SilenceDiagnosisTests
         [.. SilenceDiagnosis.Of(checks, facts).Select(static finding => finding.Text)];
 
     /// <summary>n1 is silent.</summary>
-    private static MachineFacts Silent(Func<NodeFacts, NodeFacts> change, string? lack = null)
+    private static MachineFacts Silent(Func<NodeFacts, NodeFacts> change, string? lack = null, TunnelLack? other = null)
     {
-        Dictionary<string, string>? lacks = lack is null ? null : new() { ["n1"] = lack };
-        MachineFacts facts = ClusterSample.Of("m1 n1", report => report.Name == "n1"
-            ? ClusterSample.Silence
-            : new(report with { TunnelLacks = lacks }, null));
-        return facts with { Nodes = [facts.Nodes[0], change(facts.Nodes[1] with { Address = $"{Address}" })] };
+        TunnelLack[] lacks = lack is null ? [] : [new("n1", lack, AgeSeconds: 60)];
+        MachineFacts facts = ClusterSample.Of("m1 m2 n1", report => report.Name switch
+        {
+            "n1" => ClusterSample.Silence,
+            "m1" => new(report with { TunnelLacks = lacks }, null),
+            _ => new(report with { TunnelLacks = other is null ? [] : [other] }, null),
+        });
+        return facts with { Nodes = [.. facts.Nodes.Take(2), change(facts.Nodes[2] with { Address = $"{Address}" })] };
     }
 }

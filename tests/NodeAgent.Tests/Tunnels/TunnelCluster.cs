@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
 using Keelson.ApiServer.Certificates;
+using Keelson.ApiServer.Transport.Tunnels;
 using Keelson.Client;
 using Keelson.Client.Connections;
 using Keelson.Processes;
@@ -79,7 +80,7 @@ internal sealed class TunnelCluster : IAsyncDisposable
         _masters[master].Files.Reload();
     }
 
-    public IReadOnlyDictionary<string, string> ListLacks(int master) => _masters[master].Server.Tunnels.ListLacks();
+    public IReadOnlyList<TunnelLack> ListLacks(int master) => _masters[master].Server.Tunnels.ListLacks();
 
     public async Task StopMasterAsync(int master)
     {

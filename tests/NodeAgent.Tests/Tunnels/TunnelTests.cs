@@ -39,7 +39,7 @@ public sealed class TunnelTests
             await node.UntilTunnelsAsync(1);
         }
 
-        await TestWait.UntilAsync(() => cluster.ListLacks(1).GetValueOrDefault("one") == "stopped", "its leave");
+        await TestWait.UntilAsync(() => cluster.ListLacks(1) is [("one", "stopped", _)], "its leave");
         await using HiddenNode again = await HiddenNode.StartAsync(cluster, "one", cluster.AddressOf(1));
         await cluster.UntilReachedAsync(1, "one");
         Assert.That(cluster.ListLacks(1), Is.Empty);

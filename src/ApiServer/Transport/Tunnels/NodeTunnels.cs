@@ -20,7 +20,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     /// <summary>The newest tunnel, and at most one before it, whose streams may go on.</summary>
     private readonly Dictionary<string, Held[]> _byNode = new(StringComparer.Ordinal);
 
-    private readonly Dictionary<string, string> _lacks = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Parting> _partings = new(StringComparer.Ordinal);
 
     private volatile LocalNode? _own;
     private ITimer? _checks;
@@ -34,12 +34,17 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>The <see cref="TunnelLack"/> of each node that has no tunnel here for a known reason.</summary>
-    public Dictionary<string, string> ListLacks()
+    /// <summary>For each node that has been here, and has no tunnel now.</summary>
+    public List<TunnelLack> ListLacks()
     {
         lock (_lock)
         {
-            return new(_lacks);
+            return
+            [
+                .. from each in _partings
+                   let age = time.GetElapsedTime(each.Value.Timestamp) + each.Value.Silence
+                   select new TunnelLack(each.Key, each.Value.Reason, age.TotalSeconds),
+            ];
         }
     }
 
@@ -50,7 +55,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         {
             if (!_byNode.ContainsKey(node))
             {
-                _lacks[node] = TunnelLack.Expired;
+                _partings[node] = new(TunnelLack.Expired, time.GetTimestamp(), TimeSpan.Zero);
             }
         }
     }
@@ -72,9 +77,10 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             {
                 _byNode[node] = left;
             }
-            else if (_byNode.Remove(node) && hasLeft)
+            else if (_byNode.Remove(node))
             {
-                _lacks[node] = TunnelLack.Stopped;
+                string reason = hasLeft ? TunnelLack.Stopped : TunnelLack.Lost;
+                _partings[node] = new(reason, time.GetTimestamp(), session.Silence);
             }
         }
     }
@@ -129,7 +135,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         {
             _checks ??= StartChecks();
             earlier = _byNode.GetValueOrDefault(node, []);
-            _lacks.Remove(node);
+            _partings.Remove(node);
             _byNode[node] = [added, .. earlier.Take(1)];
         }
 
@@ -169,6 +175,9 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
             }
         }
     }
+
+    /// <param name="Silence">How long nothing had been heard at that time.</param>
+    private sealed record Parting(string Reason, long Timestamp, TimeSpan Silence);
 
     private sealed record LocalNode(string Name, TunnelConnector Connect);
 

@@ -1,0 +1,44 @@
+using Keelson.Client;
+using Keelson.Objects;
+using Keelson.Objects.AppsV1;
+using Keelson.Objects.CoreV1;
+
+namespace Keelson.Machines.Checks;
+
+/// <summary>A Service whose selector matches no running pod.</summary>
+/// <param name="IsExpected">
+/// Whether a controller manages it, or it selects a workload, which may be scaled to zero or still be starting.
+/// </param>
+internal sealed record EmptyService(ObjectKey Name, bool IsExpected)
+{
+    /// <summary>Leaves out those that are marked as intended.</summary>
+    /// <param name="names">Of the Services without endpoints.</param>
+    public static async Task<List<EmptyService>> ReadAsync(
+        ApiClient client, IEnumerable<ObjectKey> names, CancellationToken end)
+    {
+        List<EmptyService> all = [];
+        foreach (IGrouping<string, string> space in names.GroupBy(static id => id.Namespace, static id => id.Name))
+        {
+            PodTemplateSpec[] templates =
+            [
+                .. from each in (await client.ListAsync<Deployment>(space.Key, null, end)).Items
+                   select each.Spec.Template,
+                .. from each in (await client.ListAsync<StatefulSet>(space.Key, null, end)).Items
+                   select each.Spec.Template,
+            ];
+            all.AddRange(
+                from service in (await client.ListAsync<Service>(space.Key, null, end)).Items
+                join name in space on service.Metadata.Name equals name
+                where !Intention.IsMarked(service.Metadata)
+                select new EmptyService(
+                    new(space.Key, name),
+                    service.Metadata.OwnerReferences is [_, ..] || templates.Any(each => Selects(service, each))));
+        }
+
+        return all;
+    }
+
+    /// <summary>A StatefulSet labels each pod with its name, which no template has.</summary>
+    private static bool Selects(Service service, PodTemplateSpec template) => (service.Spec.Selector ?? []).All(pair =>
+        pair.Key == WellKnown.StatefulPodLabel || template.Metadata.Labels?.GetValueOrDefault(pair.Key) == pair.Value);
+}
