@@ -62,7 +62,7 @@ internal sealed record CheckSubject(string Kind, string Topic)
         },
         new(CheckKinds.Token, "pods' access")
         {
-            Failed = static (machines, _) => $"the API on {machines} refuses a pod's token that a master has just signed",
+            Failed = static (machines, _) => $"the API on {machines} refuses a token that a master has just signed",
             Advice = "all masters need the right time, the same --service-account flags, and the same output of "
                 + $"{Remedies.Quote("sha256sum", SharedFlags.KeyPathIn(facts.Directory))}. If one master has another "
                 + "key than the rest, copy theirs to it and restart it. That may be the one that has signed",
