@@ -2,7 +2,8 @@ namespace Keelson.Bench.Growth;
 
 /// <summary>Notes the CPU time of each step, divided by the amount of work that its caller has asked for.</summary>
 /// <param name="size">How many keys, items or leases the store gets.</param>
-internal sealed class Meter(int size, Site site, Dictionary<string, double> costs)
+/// <param name="cpuTime">Of all processes that take part.</param>
+internal sealed class Meter(int size, Func<TimeSpan> cpuTime, Dictionary<string, double> costs)
 {
     /// <summary>How often a single call is repeated.</summary>
     public const int Calls = 300;
@@ -40,9 +41,9 @@ internal sealed class Meter(int size, Site site, Dictionary<string, double> cost
     private async Task SettleAsync()
     {
         var pause = TimeSpan.FromMilliseconds(100);
-        for (TimeSpan before = TimeSpan.Zero; site.CpuTime - before > pause / 10; await Task.Delay(pause))
+        for (TimeSpan before = TimeSpan.Zero; cpuTime() - before > pause / 10; await Task.Delay(pause))
         {
-            before = site.CpuTime;
+            before = cpuTime();
         }
     }
 
@@ -51,8 +52,8 @@ internal sealed class Meter(int size, Site site, Dictionary<string, double> cost
         await Console.Error.WriteLineAsync($"{size:N0}: {name}");
         await SettleAsync();
         GC.Collect();
-        TimeSpan before = site.CpuTime;
+        TimeSpan before = cpuTime();
         await work();
-        costs[name] = (site.CpuTime - before).TotalMicroseconds / count;
+        costs[name] = (cpuTime() - before).TotalMicroseconds / count;
     }
 }

@@ -8,6 +8,13 @@ prepare_work
 declare -A costs
 names=()
 server=
+servers=0
+
+# $1: the row, $2: its milliseconds for the present size
+note() {
+    costs[$1/$size]=$2
+    [ "$size" != "$small" ] || names+=("$1")
+}
 
 # $1: the row; the rest: arguments of the program. Notes its CPU time and the running server's, in milliseconds.
 measure() {
@@ -18,20 +25,54 @@ measure() {
         || fail "keelson ${*:2} failed: $(tail -n 30 "$work/errors" "$work/output")"
     [ -z "$server" ] || after=$(used)
     read -r user system < <(tr -d '.,' <"$work/time")
-    costs[$1/$size]=$((10#$user + 10#$system + (after - before) * 10))
-    [ "$size" != "$small" ] || names+=("$1")
+    note "$1" $((10#$user + 10#$system + (after - before) * 10))
 }
+
+# $@: arguments of the program, with which it serves at url. Sets server.
+serve() {
+    "$program" "$@" >"$work/$1.log" 2>&1 &
+    server=$!
+    until "$program" store health --endpoints "$url" >/dev/null 2>&1; do
+        kill -0 "$server" 2>/dev/null || fail "keelson $1 exited: $(cat "$work/$1.log")"
+        sleep 0.2
+    done
+}
+
+# Sets url to an address of loopback that no other server of this run has had.
+choose_url() { url=http://127.79.$(($$ % 250)).$((++servers)):23790; }
 
 # $1: a data directory. Sets server and url.
 start_store() {
-    url=unix://$1.sock
-    "$program" store --data-dir "$1" --listen-client-urls "$url" --advertise-client-urls "$url" \
-        --listen-peer-urls http://127.0.0.1:0 --continuous-backup-dir "$1.backup" >"$work/store.log" 2>&1 &
+    choose_url
+    serve store --data-dir "$1" --listen-client-urls "$url" --advertise-client-urls "$url" \
+        --listen-peer-urls http://127.0.0.1:0 --continuous-backup-dir "$1.backup"
+}
+
+# $1: gateway or grpc-proxy, in front of the running store. The proxy's CPU counts in place of the store's.
+measure_proxy() {
+    local store=$url server url
+    choose_url
+    serve "$1" start --listen-addr "${url#http://}" --endpoints "${store#http://}"
+    measure "keys export, through $1" keys export "$url"
+    stop_server
+}
+
+# The first copy of the running store. The destination's CPU counts in place of the source's.
+measure_mirror() {
+    local source=$url server url destination before
+    start_store "$here/mirrored"
+    say "$size: mirror"
+    destination=$server before=$(used)
+    "$program" mirror --endpoints "$source" "$url" >"$work/output" 2>&1 &
     server=$!
-    until "$program" store health --endpoints "$url" >/dev/null 2>&1; do
-        kill -0 "$server" 2>/dev/null || fail "keelson store exited: $(cat "$work/store.log")"
+    until grep -q 'up to date' "$work/output"; do
+        kill -0 "$server" 2>/dev/null || fail "keelson mirror exited: $(cat "$work/output")"
         sleep 0.2
     done
+    note mirror $((($(used) + $(server=$destination used) - before) * 10))
+    stop_server
+    server=$destination
+    stop_server
 }
 
 stop_server() { stop_up || true; server=; }
@@ -61,14 +102,17 @@ measure_store() {
     measure "keys export, of a server" keys export "$url"
     measure "store snapshot save" store snapshot save "$here/served.db" --endpoints "$url"
     measure "import, of a server" import --endpoints "$url" --data-dir "$here/copied"
+    measure_proxy gateway
+    measure_proxy grpc-proxy
+    measure_mirror
     stop_server
     measure "store snapshot restore, of a backup" store snapshot restore "$here/served.backup" --data-dir "$here/back"
 }
 
 # $1: how many; $2: a path; $3: an object's fields besides its metadata.
 create() {
-    call --parallel --parallel-max 16 --no-progress-meter --json "{\"metadata\":{\"generateName\":\"o-\"},$3}" \
-        "$address/$2?n=[1-$1]"
+    local metadata='"metadata":{"generateName":"o-","annotations":{"status.keelson/intended":"true"}}'
+    call --parallel --parallel-max 16 --no-progress-meter --json "{$metadata,$3}" "$address/$2?n=[1-$1]"
 }
 
 measure_cluster() {
@@ -77,6 +121,7 @@ measure_cluster() {
     start_up --simulated-nodes $((count / 20 + 1))
     until kubectl get serviceaccount default >/dev/null 2>&1; do sleep 0.2; done
     create $((count * 2)) "$space/secrets" '"stringData":{"password":"correct horse"}'
+    # Their selector matches no pod, so that they do not each get an endpoint for every pod.
     create "$count" "$space/services" '"spec":{"selector":{"app":"none"},"ports":[{"port":80}]}'
     kubectl create deployment web --image web --replicas "$count" >/dev/null
     kubectl rollout status deployment/web >/dev/null
@@ -86,6 +131,8 @@ measure_cluster() {
     measure "history of a namespace" history
     measure "history --at" history --at 0s
     measure "rotate secrets-key" rotate secrets-key "${data[@]}"
+    measure config config "${data[@]}"
+    measure "token list" token list "${data[@]}"
     measure backup backup "$here/cluster.tar" "${data[@]}"
     stop_server
     measure restore restore "$here/cluster.tar" --data-dir "$here/cluster"
