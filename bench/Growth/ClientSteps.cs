@@ -62,7 +62,7 @@ internal sealed class ClientSteps(ApiClient client, Meter meter)
             informers.Start();
             return informers.WaitForSyncAsync(default);
         });
-        await meter.PerCallAsync("ByIndex", number => Task.FromResult(maps.ByIndex("depot", $"{number / 10}")));
+        await meter.PerCallAsync("ByIndex", at => Task.FromResult(maps.Lister.ByIndex("depot", $"{at / 10}")));
         await meter.PerCallAsync("a change that reaches it", async number =>
         {
             ConfigMap changed = await client.UpdateAsync(MapOf(number, "delayed"));
