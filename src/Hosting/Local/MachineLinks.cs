@@ -32,7 +32,11 @@ internal sealed class MachineLinks(string directory, MachineRole role) : IDispos
     /// <param name="server">The master's API server, as HOST:PORT.</param>
     /// <exception cref="HttpRequestException">The master does not respond, or refuses.</exception>
     public Task<byte[]?> AskMasterAsync(string server, string path, CancellationToken cancellation) =>
-        GetAsync(OpenApi(), new Uri($"https://{server}/keelson/{path}"), cancellation);
+        ReadApiAsync(server, $"keelson/{path}", cancellation);
+
+    /// <inheritdoc cref="AskMasterAsync"/>
+    public Task<byte[]?> ReadApiAsync(string server, string path, CancellationToken cancellation) =>
+        GetAsync(OpenApi(), new Uri($"https://{server}/{path}"), cancellation);
 
     /// <param name="server">The API server that passes the request on, as HOST:PORT.</param>
     /// <exception cref="HttpRequestException">The node does not respond, or refuses.</exception>

@@ -36,6 +36,9 @@ internal sealed record CheckedMachine(string Name)
     /// <summary>Null unless they were compared with the API's.</summary>
     public IReadOnlyList<RunningPod>? Pods { get; init; }
 
+    /// <summary>The IDs of the keys whose tokens a master accepts; null if they are not known.</summary>
+    public IReadOnlyList<string>? TokenKeys { get; init; }
+
     /// <summary>Those that have lasted.</summary>
     public IReadOnlyList<PodDifference> Differences { get; init; } = [];
 

@@ -1,5 +1,7 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.Base.Net;
 using Keelson.Client;
 using Keelson.Hosting.Local;
@@ -33,6 +35,14 @@ internal sealed class PodAccess(ApiClient admin, TimeProvider time)
         string kind = error?.Kind == FailureKind.Unauthorized ? CheckKinds.Token : CheckKinds.Access;
         return CheckResult.Of(kind, "", error?.Text);
     }
+
+    /// <inheritdoc cref="CheckedMachine.TokenKeys"/>
+    public async Task<string[]?> ListKeysAsync(MachineLinks links, string server) => (await TimedQuery.RunAsync(
+        CheckPages.Patience,
+        time,
+        async end => await links.ReadApiAsync(server, TokenDocuments.KeysPath, end) is { } page
+            ? (JsonNode.Parse(page)?["keys"] as JsonArray)?.Select(static key => $"{key?["kid"]}").ToArray()
+            : null)).Response;
 
     private static async Task<byte[]?> CallAsync(string server, (string Token, string Pem) given, CancellationToken end)
     {

@@ -22,6 +22,7 @@ internal static class CheckDiagnosis
 
         Finding[] findings =
         [
+            .. TokenDiagnosis.Of(checks, facts),
             .. CheckSubject.All(facts).SelectMany(subject => OfSubject(subject, [.. checks.Masters, .. checks.Nodes])),
             .. OfMissingIngress(checks, facts),
             .. ExchangeDiagnosis.Of(checks.Nodes, facts),

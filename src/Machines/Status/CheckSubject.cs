@@ -54,18 +54,19 @@ internal sealed record CheckSubject(string Kind, string Topic)
             Advice = AdviseOnWebhook(facts),
             IsClusters = true,
         },
-        new(CheckKinds.Access, "pods' access")
+        new(CheckKinds.Access, TokenDiagnosis.Topic)
         {
             Failed = static (machines, _) => $"the API on {machines} does not serve pods with their token and CA",
             Advice = "for an untrusted certificate, delete the ConfigMap kube-root-ca.crt in default, which then comes "
                 + "back. For a refusal, restart that master, which restores the default roles",
         },
-        new(CheckKinds.Token, "pods' access")
+        new(CheckKinds.Token, TokenDiagnosis.Topic)
         {
             Failed = static (machines, _) => $"the API on {machines} refuses a token that a master has just signed",
-            Advice = "all masters need the right time, the same --service-account flags, and the same output of "
-                + $"{Remedies.Quote("sha256sum", SharedFlags.KeyPathIn(facts.Directory))}. If one master has another "
-                + "key than the rest, copy theirs to it and restart it. That may be the one that has signed",
+            Advice = "all masters need the right time, the same --service-account flags, and the same file "
+                + $"{SharedFlags.KeyPathIn(facts.Directory)}. Correct the master on which that was changed, and "
+                + "restart it. It may be the one that has signed",
+            IsClusters = true,
         },
         new(CheckKinds.Roles, "roles")
         {

@@ -96,14 +96,16 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
     private async Task<CheckedMachine> CheckMasterAsync(
         MachineLinks links, ApiClient client, ServerFacts server, bool triesWork)
     {
-        Task<CheckResult> access = new PodAccess(client, time).TryAsync(server.Address);
+        var pods = new PodAccess(client, time);
+        Task<CheckResult> access = pods.TryAsync(server.Address);
+        Task<string[]?> keys = pods.ListKeysAsync(links, server.Address);
         string[] paths = triesWork ? [CheckPages.Api, CheckPages.Work] : [CheckPages.Api];
         (CheckPage? Page, QueryFailure? Error)[] responses = await Task.WhenAll(
             from path in paths
             select NodeRound.AskAsync(
                 end => links.AskMasterAsync(server.Address, $"{CheckPages.Root}/{path}", end), time));
         return responses.Aggregate(
-            new CheckedMachine(facts.NameOf(server)) { Results = [await access] },
+            new CheckedMachine(facts.NameOf(server)) { Results = [await access], TokenKeys = await keys },
             static (master, each) => master.With(each.Page, each.Error));
     }
 }

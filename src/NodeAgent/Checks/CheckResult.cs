@@ -27,6 +27,7 @@ internal static class CheckKinds
     public const string Webhook = "webhook";
     public const string Access = "access";
     public const string Token = "token";
+    public const string TokenKey = "tokenKey";
     public const string Roles = "roles";
     public const string Controllers = "controllers";
     public const string Scheduler = "scheduler";

@@ -149,8 +149,17 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
             ? await new NetworkSuspects(agent, cancellation)
                 .FindAsync([.. post.Echoes.Concat(peers).Select(static echo => echo.Address)])
             : [];
-        return CheckPage.Of([.. results, .. _outside.FindLostRoutes(families), .. await resolvers, .. suspects]);
+        return CheckPage.Of(
+            [.. results, .. _outside.FindLostRoutes(families), .. await resolvers, .. ListTokenKeys(), .. suspects]);
     }
+
+    /// <summary>For each key that has signed a token of a running pod, one such pod.</summary>
+    private IEnumerable<CheckResult> ListTokenKeys() =>
+        from each in agent.TokenKeys
+        let pod = workers.Find(each.Key)
+        where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
+        group $"{pod.Metadata.Namespace}/{pod.Metadata.Name}" by each.Value into same
+        select new CheckResult(CheckKinds.TokenKey, CheckOutcome.Passed, same.Key, same.Min(StringComparer.Ordinal)!);
 
     /// <summary>Uses a Service that a master has just created for this check.</summary>
     private async Task<CheckPage> FollowAsync(

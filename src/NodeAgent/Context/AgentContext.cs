@@ -90,6 +90,9 @@ internal sealed record AgentContext
     /// <summary>The directory volumes that must exist, by the file that marks a pod's use of one.</summary>
     public ConcurrentDictionary<string, (string Claim, string Path)> Directories { get; } = [];
 
+    /// <summary>By the UIDs of pods, the ID of the key that has signed the last token in their volumes.</summary>
+    public ConcurrentDictionary<string, string> TokenKeys { get; } = [];
+
     public required NodePressure Pressure { get; init; }
 
     /// <summary>"containerd", for example.</summary>

@@ -1,3 +1,6 @@
+using System.Buffers.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Keelson.Client;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
@@ -12,6 +15,20 @@ namespace Keelson.NodeAgent.Inputs;
 internal sealed class AccountTokens(AgentContext agent)
 {
     private readonly Dictionary<TokenPurpose, CachedToken> _tokens = [];
+
+    /// <summary>The key that a token names in its header (RFC 7515, section 4.1.4); null if it names none.</summary>
+    public static string? FindKeyId(string token)
+    {
+        try
+        {
+            return (JsonNode.Parse(Base64Url.DecodeFromChars(token.Split('.')[0])) as JsonObject)?["kid"]?.ToString();
+        }
+        catch (Exception exception) when (exception is FormatException or JsonException)
+        {
+            // The API does not promise that its tokens can be read.
+            return null;
+        }
+    }
 
     /// <returns>At least the tokens that are wanted.</returns>
     /// <exception cref="ConfigException">The API server gives none.</exception>

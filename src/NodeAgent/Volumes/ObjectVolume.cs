@@ -33,10 +33,18 @@ internal sealed class ObjectVolume(AgentContext agent) : IVolumeType
         }
 
         AtomicWriter.Write(path, files, (uint?)pod.Spec.SecurityContext?.FsGroup, agent.Time.GetUtcNow());
+        if (purposes.Select(purpose => AccountTokens.FindKeyId(inputs.Tokens[purpose])).FirstOrDefault() is { } key)
+        {
+            agent.TokenKeys[pod.Metadata.Uid] = key;
+        }
     }
 
     public VolumeRoot RootOf(PodVolume volume) =>
         new(volume.Folder.VolumeOf(volume.Name)) { IsReadOnly = true, MayBeRelabelled = true };
 
-    public Task RemoveAsync(PodFolder folder, CancellationToken cancellation) => Task.CompletedTask;
+    public Task RemoveAsync(PodFolder folder, CancellationToken cancellation)
+    {
+        agent.TokenKeys.TryRemove(folder.Uid, out _);
+        return Task.CompletedTask;
+    }
 }

@@ -10,6 +10,7 @@ internal sealed partial class BrokenClusterTests
     private const string Cut = "FAULT +pod network +pods cannot connect between";
     private const string UnitFile = "/etc/systemd/system/keelson.service";
     private const string RuntimeFile = "/var/lib/keelson/containerd/config.toml";
+    private const string TokenKey = "/var/lib/keelson/pki/service-accounts.key";
     private const string NoPod = "FAULT +new pods +no pod starts on m2";
 
     /// <summary>Runs a command in the network of the machine's web server.</summary>
@@ -114,6 +115,11 @@ internal sealed partial class BrokenClusterTests
                     + "systemctl restart keelson || true",
                 $"sed -i 's/ --max-pod=9//' {UnitFile}; systemctl daemon-reload; systemctl restart keelson",
                 "FAULT +cause +Keelson has ended on m2 with: .*--max-pod=9"),
+            new(
+                "m1",
+                $"cp {TokenKey} .; openssl genrsa -out {TokenKey}; systemctl restart keelson",
+                $"cp service-accounts.key {TokenKey}; systemctl restart keelson",
+                "FAULT +pods' access +the API on m1 refuses running pods on m2, m3"),
             new("m1", "kubectl delete node m3", "", "the Node was deleted: m3") { Restarts = "m3" },
         ],
         ["objects"] =

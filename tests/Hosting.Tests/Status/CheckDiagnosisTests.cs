@@ -172,6 +172,23 @@ internal sealed class CheckDiagnosisTests
         Assert.That(Examination.Of(facts, page.Findings).Problems, Is.Empty);
     }
 
+    [TestCase("old", "m2", "copy .* from m1")]
+    [TestCase("new", "n1", "put the former one back")]
+    public void Master_WithoutTheKeyOfARunningPod_IsAFault(string keyOfFirst, string blamed, string advice)
+    {
+        CheckedMachine[] masters =
+            [new("m1") { TokenKeys = [keyOfFirst] }, new("m2") { TokenKeys = ["new"] }, new("m3")];
+        CheckedMachine[] nodes = Nodes();
+        nodes[1] = nodes[1].With(
+            CheckPage.Of(new CheckResult(CheckKinds.TokenKey, CheckOutcome.Passed, "old", "shop/web")), error: null);
+
+        Finding fault = MachineDiagnosis.Of(Cluster with { Checks = new(masters, nodes) })
+            .Single(static each => each.IsProblem);
+
+        Assert.That(fault.Machines, Is.EqualTo([blamed]));
+        Assert.That($"{fault}", Does.Match($"(?s)^FAULT.*pods on n1, such as shop/web.*{advice}"));
+    }
+
     [Test]
     public void Failure_ThatFollowsFromAnother_GetsNoAdviceOfItsOwn()
     {
