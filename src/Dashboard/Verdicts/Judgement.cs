@@ -224,15 +224,9 @@ internal sealed class Judgement
     private ClusterSummary Summarize()
     {
         IReadOnlyList<StatusFinding> findings = _facts.Diagnosis.Findings;
-        bool hasCards = Rows.Any(static row => row.Problems is { Count: > 0 });
-        Problem[] problems =
-        [
-            .. FindOwnProblems(),
-            // The cards of the objects themselves say more about an application.
-            .. findings.Where(each => each.IsProblem && !(each.IsOfApplication && hasCards)).Select(ProblemOf),
-        ];
+        Problem[] problems = [.. FindOwnProblems(), .. findings.Where(static each => each.IsProblem).Select(ProblemOf)];
         string[] gaps = [.. FindUnchecked()];
-        bool hasProblems = problems.Length > 0 || hasCards;
+        bool hasProblems = problems.Length > 0 || Rows.Any(static row => row.Problems is { Count: > 0 });
         IEnumerable<Problem> store =
             findings.Where(each => each.IsOfStore && (each.IsProblem || _doubt is null)).Select(ProblemOf);
         return new(_facts.Server, _facts.Namespace, _facts.Version, FindHeadline(hasProblems, gaps.Length == 0))

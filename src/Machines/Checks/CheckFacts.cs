@@ -1,3 +1,4 @@
+using Keelson.Client;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Checks;
 
@@ -41,6 +42,9 @@ internal sealed record CheckedMachine(string Name)
 
     /// <summary>Those that have lasted.</summary>
     public IReadOnlyList<PodDifference> Differences { get; init; } = [];
+
+    /// <inheritdoc cref="PodTruth.KeepsCrashing"/>
+    public IReadOnlyList<ObjectKey> Crashing { get; init; } = [];
 
     public CheckedMachine With(CheckPage? page, QueryFailure? error) => this with
     {

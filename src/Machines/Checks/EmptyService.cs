@@ -1,6 +1,7 @@
 using Keelson.Client;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
+using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Machines.Checks;
@@ -16,15 +17,20 @@ internal sealed record EmptyService(ObjectKey Name, bool IsExpected)
     public static async Task<List<EmptyService>> ReadAsync(
         ApiClient client, IEnumerable<ObjectKey> names, CancellationToken end)
     {
+        async Task<IEnumerable<PodTemplateSpec>> ListAsync<T>(string space, Func<T, PodTemplateSpec> template)
+            where T : KubernetesObject, IDescribedKind =>
+            (await client.ListAsync<T>(space, null, end)).Items.Select(template);
+
         List<EmptyService> all = [];
         foreach (IGrouping<string, string> space in names.GroupBy(static id => id.Namespace, static id => id.Name))
         {
             PodTemplateSpec[] templates =
             [
-                .. from each in (await client.ListAsync<Deployment>(space.Key, null, end)).Items
-                   select each.Spec.Template,
-                .. from each in (await client.ListAsync<StatefulSet>(space.Key, null, end)).Items
-                   select each.Spec.Template,
+                .. await ListAsync<Deployment>(space.Key, static each => each.Spec.Template),
+                .. await ListAsync<StatefulSet>(space.Key, static each => each.Spec.Template),
+                .. await ListAsync<DaemonSet>(space.Key, static each => each.Spec.Template),
+                .. await ListAsync<Job>(space.Key, static each => each.Spec.Template),
+                .. await ListAsync<CronJob>(space.Key, static each => each.Spec.JobTemplate.Spec.Template),
             ];
             all.AddRange(
                 from service in (await client.ListAsync<Service>(space.Key, null, end)).Items

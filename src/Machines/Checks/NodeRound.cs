@@ -1,4 +1,5 @@
 using Keelson.Base;
+using Keelson.Client;
 using Keelson.Hosting.Local;
 using Keelson.NodeAgent.Checks;
 using Keelson.Objects.CoreV1;
@@ -145,7 +146,8 @@ internal sealed class NodeRound(Func<string, string, CancellationToken, Task<byt
             lasting = [.. lasting?.Intersect(now) ?? now];
             if (lasting.Length == 0 || time.GetElapsedTime(started) > CheckPages.Patience)
             {
-                return node with { Pods = page.Pods, Differences = lasting };
+                ObjectKey[] crashing = [.. shown.Where(PodTruth.KeepsCrashing).Select(ObjectKey.Of)];
+                return node with { Pods = page.Pods, Differences = lasting, Crashing = crashing };
             }
 
             await Task.Delay(RetryDelays.AfterFailure, time);

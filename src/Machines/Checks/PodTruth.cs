@@ -1,5 +1,6 @@
 using Keelson.NodeAgent.Checks;
 using Keelson.NodeAgent.Situation;
+using Keelson.Objects;
 using Keelson.Objects.CoreV1;
 
 namespace Keelson.Machines.Checks;
@@ -10,6 +11,13 @@ namespace Keelson.Machines.Checks;
 /// </summary>
 internal static class PodTruth
 {
+    /// <summary>A container is down again after several restarts, and that is not marked as intended.</summary>
+    public static bool KeepsCrashing(Pod pod) =>
+        pod is { Metadata.DeletionTimestamp: null, Status.Phase: "Pending" or "Running" }
+        && !Intention.IsMarked(pod.Metadata)
+        && (pod.Status.InitContainerStatuses ?? []).Concat(pod.Status.ContainerStatuses ?? []).Any(static each =>
+            each is { RestartCount: > 1, State: { Waiting: not null } or { Terminated.ExitCode: not 0 } });
+
     /// <param name="shown">The API's pods of the node.</param>
     public static PodDifference[] Compare(IReadOnlyList<Pod> shown, IReadOnlyList<RunningPod> running)
     {

@@ -18,6 +18,7 @@ internal static class WaitingDiagnosis
         .. OfRefusals(checks, facts),
         .. OfClaims(checks.Waiting, facts),
         .. OfPods(checks.Waiting, facts),
+        .. OfCrashes(checks.Nodes, facts),
         .. OfServices(checks.EmptyServices, facts),
     ];
 
@@ -33,6 +34,16 @@ internal static class WaitingDiagnosis
                 ApplicationsTopic,
                 text,
                 $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows the details");
+
+    private static IEnumerable<Finding> OfCrashes(IEnumerable<CheckedMachine> nodes, MachineFacts facts) =>
+        from node in nodes
+        where node.Crashing.Count > 0
+        let first = node.Crashing[0]
+        select Finding.Warn(
+            ApplicationsTopic,
+            $"on {node.Name}, containers of {Finding.List(node.Crashing)} end again and again",
+            $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows how, and its logs may "
+                + "say why");
 
     /// <summary>Some clusters reserve every node for certain pods.</summary>
     private static IEnumerable<Finding> OfTaints(WaitingWork waiting, MachineFacts facts)
@@ -68,7 +79,7 @@ internal static class WaitingDiagnosis
         group service.Name by service.IsExpected into same
         let text = $"no running pod matches the selector of the Service {Finding.List(same)}, so calls are refused"
         select same.Key
-            ? Finding.Unchecked(ApplicationsTopic, $"{text}. Its workload may be starting, or scaled to zero")
+            ? Finding.Unchecked(ApplicationsTopic, $"{text}. Its workload may be starting, or not meant to run now")
             : Finding.Warn(
                 ApplicationsTopic,
                 text,

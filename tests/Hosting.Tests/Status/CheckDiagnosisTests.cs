@@ -6,6 +6,7 @@ using Keelson.Machines.Checks;
 using Keelson.Machines.Plans;
 using Keelson.Machines.Status;
 using Keelson.NodeAgent.Checks;
+using Keelson.Objects.CoreV1;
 
 namespace Keelson.Hosting.Tests.Status;
 
@@ -170,6 +171,21 @@ internal sealed class CheckDiagnosisTests
         Assert.That(page.ToText(), Does.Match(line).And.Not.Contain("All is"));
         Assert.That(page.IsHealthy, Is.EqualTo(isQueued));
         Assert.That(Examination.Of(facts, page.Findings).Problems, Is.Empty);
+    }
+
+    [TestCase("Running", 1, false, false)]
+    [TestCase("Running", 2, false, true)]
+    [TestCase("Running", 9, true, false)]
+    [TestCase("Failed", 9, false, false)]
+    public void Pod_KeepsCrashing_IfItIsDownAfterSeveralRestarts(string phase, int restarts, bool runs, bool crashes)
+    {
+        ContainerState state = runs ? new() { Running = new() } : new() { Terminated = new() { ExitCode = 1 } };
+        var pod = new Pod
+        {
+            Status = { Phase = phase, ContainerStatuses = [new() { RestartCount = restarts, State = state }] },
+        };
+
+        Assert.That(PodTruth.KeepsCrashing(pod), Is.EqualTo(crashes));
     }
 
     [TestCase("old", "m2", "copy .* from m1")]
