@@ -289,6 +289,7 @@ internal sealed class MachineService : INodeAdministration
         return report with
         {
             VoteObstacle = await vote,
+            Unreached = _store?.ListUnreached(),
             Tunnels = Tunnels?.ListNodes(),
             TunnelLacks = Tunnels?.ListLacks(),
             AwaitsEncryption = WantsEncryption && !SecretsKeyFile.Encrypts(_directory),

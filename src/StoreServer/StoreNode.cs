@@ -190,6 +190,15 @@ internal sealed partial class StoreNode : IAsyncDisposable, IStoreMember
     internal Task<string?> FindVoteObstacleAsync() =>
         new VoteCheck(_member!, _disk, TimeProvider.System).FindObstacleAsync();
 
+    /// <summary>The names of the other voters with which this one has no connection.</summary>
+    internal string[] ListUnreached() =>
+    [
+        .. from member in _cluster!.Roster.Voters
+           let id = new MemberId(member.ID)
+           where id != _cluster.Identity.Member && _cluster.Network.ConnectedTo(id) is null
+           select member.Name,
+    ];
+
     /// <summary>Stops serving, lets running requests finish, closes the directory.</summary>
     public async Task StopAsync(string reason)
     {

@@ -44,6 +44,10 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
     [JsonIgnore]
     public bool WasSeenChanging { get; init; }
 
+    /// <summary>Whether its user has marked it as intended, so that what it lacks is no problem.</summary>
+    [JsonIgnore]
+    public bool IsIntended { get; init; }
+
     /// <summary>What is wrong with it, or with its pods. Each thing is said once, on the row of its cause.</summary>
     public IReadOnlyList<Problem>? Problems { get; init; }
 
@@ -72,6 +76,7 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
         value.Kind.Name, value.Metadata.Namespace, value.Metadata.Name, state with { Why = Verdict.Shorten(state.Why) })
     {
         Created = value.Metadata.CreationTimestamp,
+        IsIntended = value is Objects.CoreV1.Pod or Objects.CoreV1.Service && Intention.IsMarked(value.Metadata),
         Owner = value.Metadata.OwnerReferences?.Find(static owner => owner.Controller == true) is { } owner
             ? IdOf(owner.Kind, owner.Kind == "Node" ? "" : value.Metadata.Namespace, owner.Name)
             : null,
@@ -95,11 +100,7 @@ internal sealed record PodDetails(string Node, int Restarts, string Container, I
     public IReadOnlyList<string> Claims { get; init; } = [];
 }
 
-internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts)
-{
-    [JsonIgnore]
-    public bool IsIntendedEmpty { get; init; }
-}
+internal sealed record ServiceDetails(IReadOnlyDictionary<string, string> Selector, bool HasPorts);
 
 /// <param name="IsReady">Whether the Service has a ready endpoint.</param>
 /// <param name="HasPorts">False if its pods lack the ports that the Service names.</param>

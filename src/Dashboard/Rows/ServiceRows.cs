@@ -15,10 +15,7 @@ internal static class ServiceRows
         { Spec.Selector: { Count: > 0 } selector } =>
             ObjectRow.Of(service, new(Health.Good, "Available")) with
             {
-                Service = new ServiceDetails(selector, service.Spec.Ports is { Count: > 0 })
-                {
-                    IsIntendedEmpty = Intention.IsMarked(service.Metadata),
-                },
+                Service = new ServiceDetails(selector, service.Spec.Ports is { Count: > 0 }),
             },
         _ => ObjectRow.Of(service, new(Health.Idle, "No selector")),
     };

@@ -14,6 +14,11 @@ internal static class ServiceVerdicts
             return row.State;
         }
 
+        if (row.IsIntended)
+        {
+            return new(Health.Idle, "No endpoints", "That is marked as intended.");
+        }
+
         if (!known.Facts.CanSee("EndpointSlice", "Pod", "Deployment", "StatefulSet"))
         {
             return new(Health.Unknown, "Unknown");
@@ -39,7 +44,6 @@ internal static class ServiceVerdicts
                 pods.Select(static pod => pod.Since).Append(row.Created).Max()),
             _ when pods.Any(static pod => pod.Health == Health.Bad) =>
                 Without("None of the pods that it selects is ready.", row.Created),
-            [] when service.IsIntendedEmpty => new(Health.Idle, "No pods", "That is marked as intended."),
             [] when workloads is [] => Without($"No running pod has the labels {labels}.", row.Created),
             [] when Array.Find(wanting, each => known.JudgeWorkload(each).Health == Health.Bad) is { } stuck =>
                 Without($"The {stuck.Kind} {stuck.Name} has no pods.", row.Created),

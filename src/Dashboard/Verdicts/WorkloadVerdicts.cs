@@ -21,6 +21,11 @@ internal static class WorkloadVerdicts
                 return new(Health.Bad, "NodeLost", $"Its node {row.Pod?.Node} is not ready.", state.Since);
             }
 
+            if (row.IsIntended && state.Health is Health.Bad or Health.Busy)
+            {
+                return state with { Health = Health.Idle };
+            }
+
             return state.OverdueAt < known.Now
                 ? state with { Health = Health.Bad, Why = known.LastWarningOf(row) ?? state.Why }
                 : state;

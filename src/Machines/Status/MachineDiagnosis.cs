@@ -98,6 +98,7 @@ internal static class MachineDiagnosis
     public static bool MayBeBusy(MachineFacts facts) => facts is { Runs: true, Process: not { IsPaused: true } }
         && (facts.Store is { Leader: null or "" }
             || facts.Machines.Any(static machine => machine.Report?.VoteObstacle is not null)
+            || (facts.Store is { } store && StoreDiagnosis.OfCutLinks(store).Any())
             || facts.Servers.Any(server => server is { IsReady: false, Error: null, Reason: null })
             || facts.Leases.Any(lease => OfLease(lease, facts.Now).IsProblem)
             || facts.Machines.Any(static machine => machine.Report is { HasRuntimeTimedOut: true })

@@ -288,6 +288,11 @@ internal sealed record StoreMemberFacts(string Name, QueryFailure? Error = null,
     public string? Doubt => Response?.Error?.Text ?? Response?.Report?.VoteObstacle;
 
     public bool Counts => Error is null && !IsLearner && Doubt is null;
+
+    /// <summary>Whether one of the two reports that it has no connection with the other.</summary>
+    public bool IsCutFrom(StoreMemberFacts other) => Lacks(other) || other.Lacks(this);
+
+    private bool Lacks(StoreMemberFacts other) => Response?.Report?.Unreached?.Contains(other.Name) == true;
 }
 
 /// <param name="Last">Null if there is none.</param>

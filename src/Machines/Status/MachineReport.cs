@@ -22,6 +22,9 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
     /// <summary>Why its member would not help to commit a write now; null if it would, or if it has none.</summary>
     public string? VoteObstacle { get; init; }
 
+    /// <summary>The voters with which its member has no connection; null if it does not say.</summary>
+    public IReadOnlyList<string>? Unreached { get; init; }
+
     /// <inheritdoc cref="RestoreHold.Find"/>
     public string? HeldBy { get; init; }
 
@@ -98,7 +101,7 @@ internal sealed record MachineReport(string Name, MachineRole Role, string Versi
 
     private object?[] ListItems() =>
     [
-        .. Peers, .. Findings, .. Tunnels ?? [], .. TunnelLacks ?? [], .. Revoked ?? [],
+        .. Peers, .. Unreached ?? [], .. Findings, .. Tunnels ?? [], .. TunnelLacks ?? [], .. Revoked ?? [],
         .. Volumes?.Names ?? [], .. Volumes?.Released ?? [],
         .. WireGuard?.Silent ?? [], .. WireGuard?.Relayed.Values ?? [], .. Vxlan?.Silent ?? [], .. Vxlan?.Cut ?? [],
     ];

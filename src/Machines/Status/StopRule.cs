@@ -13,10 +13,14 @@ internal static class StopRule
         }
 
         StoreMemberFacts[] others = [.. store.Members.Where(each => !each.IsLearner && !ReferenceEquals(each, member))];
-        StoreMemberFacts[] missing = Array.FindAll(others, static other => !other.Counts);
+        StoreMemberFacts[] counting = Array.FindAll(others, static other => other.Counts);
         int voters = leaves ? others.Length : others.Length + 1;
-        bool keepsMajority = others.Length - missing.Length > voters / 2;
-        return new StopVerdict(keepsMajority, keepsMajority ? [] : missing);
+
+        // A leader needs a connection of its own with each of its voters.
+        bool keepsMajority = counting.Any(leader => counting.Count(other => !other.IsCutFrom(leader)) > voters / 2);
+        return new StopVerdict(
+            keepsMajority,
+            keepsMajority ? [] : Array.FindAll(others, other => !other.Counts || counting.Any(other.IsCutFrom)));
     }
 
     /// <summary>Over an external store, a master has no vote, but the API needs one that runs.</summary>
@@ -30,6 +34,6 @@ internal static class StopRule
 /// </param>
 internal sealed record StopVerdict(bool KeepsMajority, IReadOnlyList<StoreMemberFacts> Awaited)
 {
-    public string DescribeAwaited() =>
-        string.Join("; ", Awaited.Select(static member => $"{member.Name} ({member.Error?.Text ?? member.Doubt})"));
+    public string DescribeAwaited() => string.Join("; ", Awaited.Select(static member =>
+        $"{member.Name} ({member.Error?.Text ?? member.Doubt ?? "it has no connection with another member"})"));
 }

@@ -12,7 +12,7 @@ internal static class StoreDiagnosis
 
     public static IEnumerable<Finding> Of(StoreFacts store, MachineFacts facts) =>
         (store.Members.Count == 0 ? [Unknown(facts)] : store.IsExternal ? OfEndpoints(store) : OfMembers(store, facts))
-        .Concat(OfArbiters(store, facts))
+        .Concat(OfCutLinks(store)).Concat(OfArbiters(store, facts))
         .Concat(OfCorruption(store, facts)).Concat(OfSpace(store)).Concat(DiskDiagnosis.Of(store, facts));
 
     public static IEnumerable<Finding> OfVerdict(MachineFacts facts)
@@ -26,6 +26,16 @@ internal static class StoreDiagnosis
             ? [Finding.Error(Topic, "this machine's member stays out", verdict.Reason)]
             : [Finding.Error(Topic, verdict.Reason, "the others replace this member once they have a majority")];
     }
+
+    /// <summary>Both reach the leader, so nothing else shows this until the leader is gone.</summary>
+    public static IEnumerable<Finding> OfCutLinks(StoreFacts store) =>
+        from one in store.Members
+        from other in store.Members
+        where string.CompareOrdinal(one.Name, other.Name) < 0 && one.Counts && other.Counts && one.IsCutFrom(other)
+        select Finding.Warn(
+            Topic,
+            $"{one.Name} and {other.Name} have no connection with each other, so neither can vote for the other",
+            "let them reach each other's peer port").About(one.Name, other.Name);
 
     private static Finding Unknown(MachineFacts facts) => Finding.Error(
         Topic,

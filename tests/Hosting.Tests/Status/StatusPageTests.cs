@@ -60,6 +60,21 @@ internal sealed class StatusPageTests
     }
 
     [Test]
+    public void Leader_MayNotStop_IfTheOthersHaveNoConnection()
+    {
+        MachineFacts facts = ClusterSample.Of(
+            "m1 m2 a1", static report => new(report with { Unreached = report.Name == "a1" ? ["m2"] : [] }, null));
+
+        StatusPage page = PageOf(facts);
+
+        Assert.That(
+            facts.Machines.Select(each => facts.JudgeStop(each).KeepsMajority), Is.EqualTo([false, true, true]));
+        Assert.That(facts.JudgeStop(facts.Machines[0]).Awaited, Has.Count.EqualTo(2), "an upgrade waits for both");
+        Assert.That(page.IsHealthy, Is.False);
+        Assert.That(page.ToText(), Does.Contain("a1 and m2 have no connection").And.Not.Contain("survives the loss"));
+    }
+
+    [Test]
     public void Problem_OfOtherMachines_IsShownOnce_WithoutControlCharacters()
     {
         Finding[] problems = [Finding.Warn("logs", "full\e[2J", "make room")];
