@@ -28,17 +28,22 @@ internal static class EndpointTruth
             && !WellKnown.IsOfCheck(slice.Metadata.Namespace, slice.Metadata.Name)
             ? new ObjectKey(slice.Metadata.Namespace, owner.Name)
             : null,
-        IsEmpty: slice.Endpoints is null or []);
+        IsEmpty: slice.Endpoints is null or [])
+    {
+        LacksPorts = slice.Ports is null or [],
+    };
 
-    /// <summary>The controller keeps an empty slice for a Service whose selector matches no running pod.</summary>
-    public static ObjectKey[] FindEmptyServices(IEnumerable<SliceFacts> slices) =>
-    [
-        .. from slice in slices
-           where slice.Owner is not null
-           group slice by slice.Owner!.Value into same
-           where same.All(static each => each.IsEmpty)
-           select same.Key,
-    ];
+    /// <summary>
+    /// The controller keeps an empty slice for a Service whose selector matches no running pod, and one without ports
+    /// for pods that lack the ports which the Service names.
+    /// </summary>
+    /// <returns>For each such Service, whether it has pods.</returns>
+    public static Dictionary<ObjectKey, bool> FindEmptyServices(IEnumerable<SliceFacts> slices) =>
+        (from slice in slices
+         where slice.Owner is not null
+         group slice by slice.Owner!.Value into same
+         where same.All(static each => each.IsEmpty || each.LacksPorts)
+         select (same.Key, same.Any(static each => !each.IsEmpty))).ToDictionary();
 
     /// <summary>
     /// Those at an address that no pod has, or another pod than they name. Of the API's own Service, also those that no
@@ -64,4 +69,7 @@ internal static class EndpointTruth
 internal sealed record ReadyEndpoint(string Namespace, string Service, string Slice, string Address, string? Pod);
 
 /// <param name="Owner">The Service for which the controller has written it; otherwise null.</param>
-internal sealed record SliceFacts(ReadyEndpoint[] Ready, ObjectKey? Owner, bool IsEmpty);
+internal sealed record SliceFacts(ReadyEndpoint[] Ready, ObjectKey? Owner, bool IsEmpty)
+{
+    public bool LacksPorts { get; init; }
+}

@@ -1,5 +1,6 @@
 using Keelson.Client;
 using Keelson.Objects;
+using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.MetaV1;
 using Keelson.Objects.Selection;
@@ -25,6 +26,9 @@ internal sealed record WaitingWork(
 
     public static WaitingWork None { get; } = new([], [], null);
 
+    /// <summary>The first few whose pods the API refuses.</summary>
+    public IReadOnlyList<(ObjectKey Name, string Reason)> RefusedDeployments { get; init; } = [];
+
     public static async Task<WaitingWork> ReadAsync(ApiClient client, DateTimeOffset now, CancellationToken end)
     {
         var pending = new ListOptions { FieldSelector = "status.phase=Pending", Limit = ListedMax };
@@ -37,7 +41,16 @@ internal sealed record WaitingWork(
         string? refused = refusal is { InvolvedObject: var owner } && now - refusal.LastTimestamp < RetryMax
             ? $"{owner.Kind} {owner.Name}"
             : null;
-        return new WaitingWork(pods, await ListClaimsWithoutClassAsync(client, end), refused);
+        return new WaitingWork(pods, await ListClaimsWithoutClassAsync(client, end), refused)
+        {
+            RefusedDeployments =
+            [
+                .. (from each in (await client.ListAsync<Deployment>("", null, end)).Items
+                    from condition in each.Status.Conditions ?? []
+                    where condition is { Type: "ReplicaFailure", Status: "True", Reason: "FailedCreate" }
+                    select (ObjectKey.Of(each), condition.Message)).Take(DescribedMax),
+            ],
+        };
     }
 
     private static bool IsQueued(Pod pod) => pod.Spec.NodeName.Length == 0

@@ -64,7 +64,7 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
         Task<SilentMachine[]> silent = SilenceSurvey.RunAsync(facts, time);
         Task<SharedAddress[]> shared = SilenceSurvey.FindSharedAddressesAsync(facts, time);
         Task<Dictionary<string, CheckResult>> ports = services.TryNodePortAsync([.. asked, .. partners]);
-        (ReadyEndpoint[] endpoints, ObjectKey[] empty) = await services.ListEndpointsAsync();
+        (ReadyEndpoint[] endpoints, Dictionary<ObjectKey, bool> empty) = await services.ListEndpointsAsync();
         CheckedMachine[] nodes = await round.RunAsync(asked, partners);
         Dictionary<string, CheckResult> reached = await ports;
         Array.ForEach(partners, partner => reached.Remove(partner));

@@ -29,8 +29,8 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
         return port is null ? [] : await round.RunAsync(nodes, port.Value, facts.OwnName);
     }
 
-    /// <returns>The ready endpoints of all Services, and the Services that select no pod.</returns>
-    public async Task<(ReadyEndpoint[] Ready, ObjectKey[] Empty)> ListEndpointsAsync()
+    /// <returns>The ready endpoints of all Services, and the Services that lead to no pod.</returns>
+    public async Task<(ReadyEndpoint[] Ready, Dictionary<ObjectKey, bool> Empty)> ListEndpointsAsync()
     {
         (List<SliceFacts>? slices, _) = await TimedQuery.RunAsync(
             CheckPages.Patience,
@@ -41,8 +41,8 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
     }
 
     /// <inheritdoc cref="EmptyService.ReadAsync"/>
-    public async Task<List<EmptyService>> DescribeEmptyAsync(ObjectKey[] names) =>
-        (await TimedQuery.RunAsync(CheckPages.Patience, time, end => EmptyService.ReadAsync(client, names, end)))
+    public async Task<List<EmptyService>> DescribeEmptyAsync(Dictionary<ObjectKey, bool> empty) =>
+        (await TimedQuery.RunAsync(CheckPages.Patience, time, end => EmptyService.ReadAsync(client, empty, end)))
             .Response ?? [];
 
     /// <summary>Slices follow their pods with a delay, so only an endpoint that stays wrong counts.</summary>

@@ -80,7 +80,8 @@ internal static class StoreDiagnosis
                     $"{member.Name} does not respond: {member.Error}",
                     member.Name == facts.Machine?.Name ? "that is this machine: see above"
                     : hasMajority
-                        ? "start it, or open its peer port to the other masters; if it is lost, "
+                        ? "start it, or open its peer port to the other masters; `keelson status` there says more. "
+                            + "If it is lost, "
                             + $"{facts.OnMaster("leave", member.Name)} and join another "
                             + (member.IsArbiter ? "arbiter" : "master")
                     : "start it, or fix the network between the masters").About(member.Name);

@@ -18,6 +18,11 @@ internal static class WaitingDiagnosis
         .. OfRefusals(checks, facts),
         .. OfClaims(checks.Waiting, facts),
         .. OfPods(checks.Waiting, facts),
+        .. from refused in checks.Waiting.RefusedDeployments
+           select Finding.Warn(
+               ApplicationsTopic,
+               $"the Deployment {refused.Name} cannot create its pods: {refused.Reason}",
+               "correct the Deployment, or what refuses its pods"),
         .. OfCrashes(checks.Nodes, facts),
         .. OfServices(checks.EmptyServices, facts),
     ];
@@ -76,14 +81,20 @@ internal static class WaitingDiagnosis
 
     private static IEnumerable<Finding> OfServices(IReadOnlyList<EmptyService> empty, MachineFacts facts) =>
         from service in empty
-        group service.Name by service.IsExpected into same
-        let text = $"no running pod matches the selector of the Service {Finding.List(same)}, so calls are refused"
-        select same.Key
-            ? Finding.Unchecked(ApplicationsTopic, $"{text}. Its workload may be starting, or not meant to run now")
-            : Finding.Warn(
+        group service.Name by service.Lack into same
+        let names = Finding.List(same)
+        let text = $"no running pod matches the selector of the Service {names}, so calls are refused"
+        let marking = facts.MarkIntended("service", same.First())
+        select same.Key switch
+        {
+            ServiceLack.Replicas => Finding.Unchecked(
+                ApplicationsTopic, $"{text}. Its workload may be starting, or not meant to run now"),
+            ServiceLack.Port => Finding.Warn(
                 ApplicationsTopic,
-                text,
-                $"correct the selector, or the labels of its pods. {facts.MarkIntended("service", same.First())}");
+                $"the pods of the Service {names} have no port with the name of its targetPort",
+                $"correct that name. {marking}"),
+            _ => Finding.Warn(ApplicationsTopic, text, $"correct the selector, or the labels of its pods. {marking}"),
+        };
 
     private static IEnumerable<Finding> OfClaims(WaitingWork waiting, MachineFacts facts)
     {

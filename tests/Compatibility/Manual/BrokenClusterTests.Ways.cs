@@ -156,6 +156,22 @@ internal sealed partial class BrokenClusterTests
                 "kubectl annotate networkpolicy closed status.keelson/intended=true; keelson status; "
                     + "kubectl delete networkpolicy closed",
                 "WARN +policies +the pods that default/closed selects resolve no name"),
+            new(
+                "m1",
+                "kubectl expose pod web-m3 --name named --port 80 --target-port htpp; sleep 2",
+                "kubectl delete service named",
+                "WARN +applications +the pods of the Service default/named have no port"),
+            new(
+                "m1",
+                "kubectl create deployment late --image x --replicas 0; kubectl set sa deployment late gone; "
+                    + "kubectl scale deployment late --replicas 1; sleep 2",
+                "kubectl delete deployment late",
+                "WARN +applications +the Deployment default/late cannot create its pods: .*gone"),
+            new(
+                "m1",
+                "kubectl run late --image localhost/shell:1 --command /gone; sleep 30",
+                "kubectl delete pod late",
+                "WARN +applications +on m., containers of default/late end again and again"),
             Lease("scheduler", "FAULT +scheduler +it makes no progress, although stranger has the lease"),
             Lease("controller", "FAULT +controllers +they make no progress, although stranger has the lease"),
             new(

@@ -221,7 +221,12 @@ internal sealed class CheckDiagnosisTests
         (ObjectKey typo, ObjectKey web) = (new("shop", "typo"), new("shop", "web"));
         SliceFacts[] slices = [new([], typo, true), new([], web, true), new([], web, false), new([], null, true)];
 
-        Assert.That(EndpointTruth.FindEmptyServices(slices), Is.EqualTo([typo]));
+        Assert.That(EndpointTruth.FindEmptyServices(slices), Is.EquivalentTo(ServiceWith(typo, hasPods: false)));
+        Assert.That(
+            EndpointTruth.FindEmptyServices([new([], web, false) { LacksPorts = true }]),
+            Is.EquivalentTo(ServiceWith(web, hasPods: true)));
+
+        static Dictionary<ObjectKey, bool> ServiceWith(ObjectKey key, bool hasPods) => new() { [key] = hasPods };
     }
 
     [TestCase("shop/db", "db-1", "10.244.1.2", "shop/db-0", false)]

@@ -136,7 +136,7 @@ internal sealed class MasterChecksTests : HostFixture
                 Template = { Metadata = { Labels = web }, Spec = { Containers = [new() { Name = "a", Image = "b" }] } },
             },
         });
-        string[] names = ["intended", "typo", "web"];
+        string[] names = ["intended", "port", "typo", "web"];
         foreach (string name in names)
         {
             await host.Admin.CreateAsync(new Service
@@ -151,12 +151,12 @@ internal sealed class MasterChecksTests : HostFixture
             });
         }
 
-        List<EmptyService> empty =
-            await EmptyService.ReadAsync(host.Admin, names.Select(name => new ObjectKey("default", name)), default);
+        List<EmptyService> empty = await EmptyService.ReadAsync(
+            host.Admin, names.ToDictionary(name => new ObjectKey("default", name), name => name == "port"), default);
 
         Assert.That(
-            empty.Select(static each => (each.Name.Name, each.IsExpected)),
-            Is.EqualTo([("typo", false), ("web", true)]));
+            empty.Select(static each => $"{each.Name.Name} {each.Lack}"),
+            Is.EqualTo(["port Port", "typo Match", "web Replicas"]));
     }
 
     private async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)
