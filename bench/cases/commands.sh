@@ -132,7 +132,6 @@ measure_cluster() {
     measure "history --at" history --at 0s
     measure "rotate secrets-key" rotate secrets-key "${data[@]}"
     measure config config "${data[@]}"
-    measure "token list" token list "${data[@]}"
     measure backup backup "$here/cluster.tar" "${data[@]}"
     stop_server
     measure restore restore "$here/cluster.tar" --data-dir "$here/cluster"
