@@ -5,7 +5,6 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.ApiServer.Requests;
 using Keelson.ApiServer.Transport;
-using Keelson.Objects;
 using Keelson.Rpc.Reservations;
 using Keelson.Rpc.Server;
 using Microsoft.AspNetCore.Http;

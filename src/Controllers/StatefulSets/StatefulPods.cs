@@ -1,7 +1,6 @@
 using Keelson.Controllers.History;
 using Keelson.Controllers.Plans;
 using Keelson.Controllers.Pods;
-using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
 
