@@ -49,11 +49,12 @@ internal sealed class Meter(int size, Func<TimeSpan> cpuTime, Dictionary<string,
 
     private async Task MeasureAsync(string name, int count, Func<Task> work)
     {
-        await Console.Error.WriteLineAsync($"{size:N0}: {name}");
+        await Console.Error.WriteAsync($"{size:N0}: {name}");
         await SettleAsync();
         GC.Collect();
         TimeSpan before = cpuTime();
         await work();
         costs[name] = (cpuTime() - before).TotalMicroseconds / count;
+        await Console.Error.WriteLineAsync($": {costs[name]:N1} µs");
     }
 }

@@ -11,12 +11,27 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
 {
     private readonly Lock _reading = new();
     private readonly CancellationTokenSource _disposed = new();
+    private readonly StoredSettings _settings = new(prefix);
+
+    /// <summary>The revision at which all settings were last read.</summary>
+    private Revision _readAt;
+
     private Task? _follower;
 
     public override void Load()
     {
         Revision revision = Read();
         _follower ??= FollowAsync(revision);
+    }
+
+    /// <summary>The value lasts until that setting changes in the store, or all are read again.</summary>
+    public override void Set(string key, string? value)
+    {
+        lock (_reading)
+        {
+            _settings.Override(key, value);
+            Data = _settings.Snapshot();
+        }
     }
 
     public void Dispose() => _disposed.Cancel();
@@ -27,20 +42,26 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         lock (_reading)
         {
             RangeResult found = LatestReads.Range(store, KeyRange.Prefix(prefix));
-            // Build a new dictionary, since readers may still use the old one.
-            var data = new Dictionary<string, string?>(StringComparer.OrdinalIgnoreCase);
-            foreach (KeyValue setting in found.KeyValues)
-            {
-                data[NameOf(setting.Key)] = setting.Value.ToString();
-            }
+            _settings.Replace(found.KeyValues);
+            Data = _settings.Snapshot();
+            return _readAt = found.Revision;
+        }
+    }
 
-            Data = data;
-            return found.Revision;
+    /// <returns>False if the settings showed these changes already.</returns>
+    private bool TryApply(WatchBatch batch)
+    {
+        lock (_reading)
+        {
+            WatchChange[] news = [.. batch.Changes.Where(change => change.KeyValue.ModRevision > _readAt)];
+            Array.ForEach(news, _settings.Apply);
+            Data = _settings.Snapshot();
+            return news.Length > 0;
         }
     }
 
     /// <summary>
-    /// Reloads the settings whenever one changes, until the store is closed or this provider is disposed.
+    /// Applies each change of a setting, until the store is closed or this provider is disposed.
     /// </summary>
     private async Task FollowAsync(Revision revision)
     {
@@ -73,10 +94,10 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
             await foreach (WatchBatch batch in store.WatchAsync(
                 KeyRange.Prefix(prefix), from: seen.Next(), cancellationToken: _disposed.Token))
             {
-                // The first read after several changes shows them all.
-                if (batch.Revision > seen)
+                seen = batch.Revision;
+                if (TryApply(batch))
                 {
-                    seen = Reload();
+                    _ = NotifyAsync();
                 }
             }
         }
@@ -120,8 +141,4 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
             return Task.FromException(exception);
         }
     }
-
-    /// <summary>A program may write the prefix without the slash at its end.</summary>
-    private string NameOf(Bytes key) => key.ToString()[prefix.Length..].TrimStart('/')
-        .Replace("/", ConfigurationPath.KeyDelimiter, StringComparison.Ordinal);
 }

@@ -43,6 +43,19 @@ public sealed class ConfigurationTests : StoreFixture
     }
 
     [Test]
+    public async Task Setting_WithTwoKeys_FollowsTheLastThatExists()
+    {
+        await Store.PutAsync("config/a", "last");
+        IConfigurationRoot settings = new ConfigurationBuilder().AddKeelsonSettings(Store).Build();
+        settings["own"] = "kept";
+
+        await ChangeAsync(settings, () => Store.PutAsync("config/A", "first").AsTask());
+        Assert.That(settings["a"], Is.EqualTo("last"));
+        await ChangeAsync(settings, () => Store.DeleteAsync("config/a").AsTask());
+        Assert.That((settings["a"], settings["own"]), Is.EqualTo(("first", "kept")));
+    }
+
+    [Test]
     public async Task Settings_AfterTheirStoreOrThemselvesAreClosed_StayAsTheyAre()
     {
         await Store.PutAsync("config/A", "1");
@@ -57,11 +70,12 @@ public sealed class ConfigurationTests : StoreFixture
     /// <summary>A member of a cluster does so when it takes over the state of another one.</summary>
     [Test]
     public async Task Settings_OfAStoreThatStopsForAMoment_AreStillFollowed() =>
-        await FollowAsync(nameof(IKeelsonStore.WatchAsync), call: 1, new StoreException(StoreError.Stopped));
+        await FollowAsync((nameof(IKeelsonStore.WatchAsync), 1, new StoreException(StoreError.Stopped)));
 
     [Test]
     public async Task Settings_ThatCannotBeReadForAMoment_AreStillFollowed() => await FollowAsync(
-        nameof(IKeelsonStore.Range), call: 2, new StoreDiskException(DiskError.Failed, "too many open files"));
+        (nameof(IKeelsonStore.WatchAsync), 1, new StoreException(StoreError.Compacted)),
+        (nameof(IKeelsonStore.Range), 2, new StoreDiskException(DiskError.Failed, "too many open files")));
 
     /// <summary>So does a wrong setting with options that are checked: somebody has to be able to mend it.</summary>
     [Test]
@@ -103,19 +117,21 @@ public sealed class ConfigurationTests : StoreFixture
         Assert.That(() => settings["A"], Is.EqualTo("1").After(10).Seconds.PollEvery(5).MilliSeconds);
     }
 
-    private async Task FollowAsync(string method, int call, Exception error)
+    /// <param name="faults">Each fails one call of a method, counted from 1.</param>
+    private async Task FollowAsync(params (string Method, int Call, Exception Error)[] faults)
     {
-        int calls = 0;
+        Dictionary<string, int> calls = [];
         IKeelsonStore store = HookedStore.Create(Store, called =>
         {
-            if (called == method && ++calls == call)
+            int call = calls[called] = calls.GetValueOrDefault(called) + 1;
+            if (Array.Find(faults, fault => (fault.Method, fault.Call) == (called, call)).Error is { } error)
             {
                 throw error;
             }
         });
         IConfigurationRoot settings = new ConfigurationBuilder().AddKeelsonSettings(store).Build();
-        await ChangeAsync(settings, () => Store.PutAsync("config/A", "1").AsTask());
-        Assert.That(settings["A"], Is.EqualTo("1"));
+        await Store.PutAsync("config/A", "1");
+        Assert.That(() => settings["A"], Is.EqualTo("1").After(30).Seconds.PollEvery(5).MilliSeconds);
     }
 
     private static async Task ChangeAsync(IConfigurationRoot settings, Func<Task> change)
