@@ -60,9 +60,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
         }
     }
 
-    /// <summary>
-    /// Applies each change of a setting, until the store is closed or this provider is disposed.
-    /// </summary>
+    /// <summary>Applies each change of a setting, until the store is closed or this provider is disposed.</summary>
     private async Task FollowAsync(Revision revision)
     {
         // The thread that builds the configuration may be a user interface's, and is not needed for what follows.

@@ -13,7 +13,7 @@ internal static class PodTruth
 {
     /// <summary>A container is down again after several restarts, and that is not marked as intended.</summary>
     public static bool KeepsCrashing(Pod pod) =>
-        pod is { Metadata.DeletionTimestamp: null, Status.Phase: "Pending" or "Running" }
+        pod.Metadata.DeletionTimestamp is null && pod.Status.Phase is "Pending" or "Running"
         && !Intention.IsMarked(pod.Metadata)
         && (pod.Status.InitContainerStatuses ?? []).Concat(pod.Status.ContainerStatuses ?? []).Any(static each =>
             each is { RestartCount: > 1, State: { Waiting: not null } or { Terminated.ExitCode: not 0 } });
