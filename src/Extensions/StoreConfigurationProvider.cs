@@ -11,7 +11,7 @@ internal sealed class StoreConfigurationProvider(IKeelsonStore store, string pre
 {
     private readonly Lock _reading = new();
     private readonly CancellationTokenSource _disposed = new();
-    private readonly StoredSettings _settings = new(prefix);
+    private readonly ConfigurationValues _settings = new(prefix);
 
     /// <summary>The revision at which all settings were last read.</summary>
     private Revision _readAt;

@@ -8,7 +8,7 @@ namespace Keelson.Extensions;
 /// The settings that the keys below a prefix stand for. Names ignore case, so several keys may have one name, and the
 /// last of them counts. One thread at a time.
 /// </summary>
-internal sealed class StoredSettings(string prefix)
+internal sealed class ConfigurationValues(string prefix)
 {
     private readonly Dictionary<string, SortedList<string, string>> _byName = new(StringComparer.OrdinalIgnoreCase);
 
