@@ -42,6 +42,12 @@ internal sealed class CollectionSteps(IKeelsonStore store, Meter meter)
 
     private async Task QueryAsync()
     {
+        // A query first checks what was written since the last use of its index.
+        await meter.PerItemAsync("the first queries after those builds", async () =>
+        {
+            await ByNumber.FindAsync(0);
+            await BySender.GetPageAsync(1);
+        });
         await meter.PerCallAsync("FindAsync by a unique key", async number => await ByNumber.FindAsync(number));
         await meter.PerCallAsync("GetPageAsync of a sender", async number =>
             await BySender.WithFirst(Shipment.SenderOf(number)).Descending().GetPageAsync(20));

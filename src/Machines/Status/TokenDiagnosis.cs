@@ -27,7 +27,10 @@ internal static class TokenDiagnosis
         string text = $"the API on {Finding.List(lacking)} refuses running pods on {Finding.List(nodes)}, such as "
             + $"{pod}, because it lacks the key that has signed their tokens";
         return knowing.FirstOrDefault() is { } source
-            ? Finding.Error(Topic, text, $"copy {file} from {source} to those masters, and restart Keelson there")
+            ? Finding.Error(
+                Topic,
+                text,
+                $"if {file} was changed on those masters, copy it from {source} to them, and restart Keelson there")
                 .About(lacking)
             : Finding.Error(
                 Topic,

@@ -188,7 +188,7 @@ internal sealed class CheckDiagnosisTests
         Assert.That(PodTruth.KeepsCrashing(pod), Is.EqualTo(crashes));
     }
 
-    [TestCase("old", "m2", "copy .* from m1")]
+    [TestCase("old", "m2", "copy it from m1")]
     [TestCase("new", "n1", "put the former one back")]
     public void Master_WithoutTheKeyOfARunningPod_IsAFault(string keyOfFirst, string blamed, string advice)
     {
