@@ -18,6 +18,9 @@ internal sealed record CheckFacts(IReadOnlyList<CheckedMachine> Masters, IReadOn
 
     public WaitingWork Waiting { get; init; } = WaitingWork.None;
 
+    /// <summary>Why the waiting work or the empty Services could not be read; null if both were.</summary>
+    public QueryFailure? ApplicationsError { get; init; }
+
     public IReadOnlyList<EmptyService> EmptyServices { get; init; } = [];
 
     /// <summary>Those that have lasted.</summary>

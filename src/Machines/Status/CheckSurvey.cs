@@ -71,16 +71,18 @@ internal sealed class CheckSurvey(MachineFacts facts, TimeProvider time)
         CheckedMachine AddPort(CheckedMachine node) =>
             reached.TryGetValue(node.Name, out CheckResult? port) ? node.With(CheckPage.Of(port), error: null) : node;
 
-        // If these reads fail, the check of the API says so.
-        (WaitingWork? waiting, _) = await TimedQuery.RunAsync(
+        (WaitingWork? waiting, QueryFailure? waitingError) = await TimedQuery.RunAsync(
             CheckPages.Patience, time, end => WaitingWork.ReadAsync(client, time.GetUtcNow(), end));
+        (List<EmptyService>? described, QueryFailure? servicesError) = await TimedQuery.RunAsync(
+            CheckPages.Patience, time, end => EmptyService.ReadAsync(client, empty, end));
         return new CheckFacts(await masters, Array.ConvertAll(nodes, AddPort))
         {
             WantsIngress = MachineDirectory.ReadSettings(facts.Directory).HasIngress,
             Silent = await silent,
             SharedAddresses = await shared,
             Waiting = waiting ?? WaitingWork.None,
-            EmptyServices = await services.DescribeEmptyAsync(empty),
+            EmptyServices = described ?? [],
+            ApplicationsError = waitingError ?? servicesError,
             WrongEndpoints = await services.FindWrongEndpointsAsync(endpoints, nodes),
         };
     }

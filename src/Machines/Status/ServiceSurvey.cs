@@ -40,11 +40,6 @@ internal sealed class ServiceSurvey(MachineFacts facts, ApiClient client, TimePr
         return ([.. slices.SelectMany(static slice => slice.Ready)], EndpointTruth.FindEmptyServices(slices));
     }
 
-    /// <inheritdoc cref="EmptyService.ReadAsync"/>
-    public async Task<List<EmptyService>> DescribeEmptyAsync(Dictionary<ObjectKey, bool> empty) =>
-        (await TimedQuery.RunAsync(CheckPages.Patience, time, end => EmptyService.ReadAsync(client, empty, end)))
-            .Response ?? [];
-
     /// <summary>Slices follow their pods with a delay, so only an endpoint that stays wrong counts.</summary>
     /// <param name="before">As they were before the nodes listed their pods.</param>
     public async Task<ReadyEndpoint[]> FindWrongEndpointsAsync(ReadyEndpoint[] before, CheckedMachine[] nodes)

@@ -25,6 +25,9 @@ internal static class WaitingDiagnosis
                "correct the Deployment, or what refuses its pods"),
         .. OfCrashes(checks.Nodes, facts),
         .. OfServices(checks.EmptyServices, facts),
+        .. checks.ApplicationsError is { } error
+            ? [Finding.Unchecked(ApplicationsTopic, $"not checked: {error}")]
+            : (Finding[])[],
     ];
 
     private static IEnumerable<Finding> OfPods(WaitingWork waiting, MachineFacts facts) =>

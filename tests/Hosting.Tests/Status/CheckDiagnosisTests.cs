@@ -173,6 +173,12 @@ internal sealed class CheckDiagnosisTests
         Assert.That(Examination.Of(facts, page.Findings).Problems, Is.Empty);
     }
 
+    [Test]
+    public void Applications_ThatCannotBeRead_AreNotWell() => Assert.That(
+        MachineDiagnosis.Summarize(
+            MachineDiagnosis.Of(Cluster with { Checks = new([], Nodes()) { ApplicationsError = new("timed out") } })),
+        Does.Contain("not everything could be checked"));
+
     [TestCase("Running", 1, false, false)]
     [TestCase("Running", 2, false, true)]
     [TestCase("Running", 9, true, false)]
