@@ -44,7 +44,7 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
     [JsonIgnore]
     public bool WasSeenChanging { get; init; }
 
-    /// <summary>Whether its user has marked it as intended, so that what it lacks is no problem.</summary>
+    /// <summary>Whether its user has marked it as intended. What such a pod or Service lacks is no problem.</summary>
     [JsonIgnore]
     public bool IsIntended { get; init; }
 
@@ -76,7 +76,7 @@ internal sealed record ObjectRow(string Kind, string Namespace, string Name, Ver
         value.Kind.Name, value.Metadata.Namespace, value.Metadata.Name, state with { Why = Verdict.Shorten(state.Why) })
     {
         Created = value.Metadata.CreationTimestamp,
-        IsIntended = value is Objects.CoreV1.Pod or Objects.CoreV1.Service && Intention.IsMarked(value.Metadata),
+        IsIntended = Intention.IsMarked(value.Metadata),
         Owner = value.Metadata.OwnerReferences?.Find(static owner => owner.Controller == true) is { } owner
             ? IdOf(owner.Kind, owner.Kind == "Node" ? "" : value.Metadata.Namespace, owner.Name)
             : null,

@@ -70,7 +70,7 @@ internal sealed record WaitingWork(
             ? pod.Status.Conditions?.Find(static each => each.Reason == "Unschedulable")?.Message
             : all.Select(static each => each.State.Waiting?.Message).FirstOrDefault(static text => text?.Length > 0)
                 ?? (await FindLastWarningAsync(client, pod.Metadata.Namespace, own, end))?.Message;
-        return reason is null ? null : new(new(pod.Metadata.Namespace, pod.Metadata.Name), pod.Spec.NodeName, reason)
+        return reason is null ? null : new(ObjectKey.Of(pod), pod.Spec.NodeName, reason)
         {
             IsQueued = IsQueued(pod),
         };

@@ -46,7 +46,7 @@ internal sealed record PolicyFacts(
         [
             .. from policy in DnsRules.FindDenying(policies)
                where !Intention.IsMarked(policy.Metadata)
-               select new ObjectKey(policy.Metadata.Namespace, policy.Metadata.Name),
+               select ObjectKey.Of(policy),
         ];
         if (engines.Length == 0 && IsOn(FlagNames.NetworkPolicy))
         {

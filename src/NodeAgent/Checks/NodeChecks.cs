@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Keelson.Base.Codec;
 using Keelson.Base.Tasks;
+using Keelson.Client;
 using Keelson.Network;
 using Keelson.NodeAgent.Configs;
 using Keelson.NodeAgent.Context;
@@ -158,7 +159,7 @@ internal sealed class NodeChecks(AgentContext agent, PodWorkers workers, NodeNet
         from each in agent.TokenKeys
         let pod = workers.Find(each.Key)
         where pod is { Status.Phase: "Running", Metadata.DeletionTimestamp: null }
-        group $"{pod.Metadata.Namespace}/{pod.Metadata.Name}" by each.Value into same
+        group $"{ObjectKey.Of(pod)}" by each.Value into same
         select new CheckResult(CheckKinds.TokenKey, CheckOutcome.Passed, same.Key, same.Min(StringComparer.Ordinal)!);
 
     /// <summary>Uses a Service that a master has just created for this check.</summary>
