@@ -3,7 +3,6 @@ using Keelson.Etcd;
 using Keelson.Etcd.Client;
 using Keelson.Rpc;
 using Keelson.Store;
-using Keelson.StoreServer.Membership;
 using Keelson.Wire;
 using static Keelson.StoreServer.Tests.Repairs.DiskCluster;
 
@@ -131,9 +130,9 @@ internal sealed class FullDiskTests
         }
     }
 
+    /// <summary>Waits for the roster that admits writes, which follows the applied state a moment later.</summary>
     private static Task ExpectReportsAsync(DiskCluster cluster, int count) => TestWait.UntilAsync(
-        () => cluster.Members.All(member => MemberRoster.Read(member.Node.Engine).LowDisks.Count == count),
-        $"{count} low disks");
+        () => cluster.Members.All(member => member.Node.Roster.LowDisks.Count == count), $"{count} low disks");
 
     private static async Task<string> ErrorsOfAsync(DiskMember member)
     {
