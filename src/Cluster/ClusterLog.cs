@@ -23,7 +23,7 @@ internal static partial class ClusterLog
     [LoggerMessage(83, LogLevel.Warning, "the replica at {Address} is no longer wanted, but still a member: {Reason}")]
     public static partial void ReplicaNotRemoved(this ILogger logger, Uri address, string reason);
 
-    [LoggerMessage(84, LogLevel.Critical, "this replica cannot go on, and stops the program: start it again")]
+    [LoggerMessage(84, LogLevel.Critical, "this replica cannot continue, and stops the program: start it again")]
     public static partial void StopsProgram(this ILogger logger);
 
     [LoggerMessage(89, LogLevel.Error, "the program's handler of the store's failure has thrown an exception")]

@@ -4,7 +4,7 @@ namespace Keelson.Objects;
 
 /// <summary>
 /// A behaviour that only some clusters have. These rows also decide what --feature-gates accepts, and a test holds the
-/// tables of docs/operations/kubernetes-versions.md to them.
+/// tables of docs/kubernetes/versions.md to them.
 /// </summary>
 internal sealed class Feature
 {

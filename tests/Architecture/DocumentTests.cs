@@ -47,7 +47,7 @@ public sealed partial class DocumentTests
         string contents = File.ReadAllText(Path.Combine(Repository.Root, "eng/docs/manual/toc.yml"));
         Assert.That(
             ManualPage.All.Select(static page => page.Name)
-                .Where(static name => Path.GetDirectoryName(name) is "docs" or "docs/operations")
+                .Where(static name => Path.GetDirectoryName(name) is not ("" or Decisions or "docs/formats"))
                 .Where(name => !contents.Contains($"/{name}\n", StringComparison.Ordinal)),
             Is.Empty,
             "add these to eng/docs/manual/toc.yml");

@@ -60,7 +60,7 @@ public sealed partial class OperatorSampleTests
     public void Guide_ShowsTheSample(string file)
     {
         string sample = File.ReadAllText(Path.Combine(Root(), "samples", file));
-        string shown = File.ReadAllText(Path.Combine(Root(), "docs/operators.md"));
+        string shown = File.ReadAllText(Path.Combine(Root(), "docs/kubernetes/operators.md"));
         Assert.That(shown, Does.Contain(sample[(sample.IndexOf('\n') + 1)..]));
     }
 

@@ -42,16 +42,17 @@ public sealed class GuideTests
             .Select(static path => MetadataReference.CreateFromFile(path)),
     ];
 
+    private static readonly string[] Packages = ["Caching", "Cluster", "Extensions", "Remote", "SignalR", "Store"];
+
+    /// <summary>The page on moving needs other libraries: <see cref="Moving.MovingTests"/> runs its code.</summary>
     private static IEnumerable<TestCaseData> Blocks =>
-        new[]
-        {
-            "docs/embedding.md", "src/Cluster/README.md", "src/Extensions/README.md", "src/Store/README.md",
-            "docs/sharing.md", "src/Remote/README.md", "docs/scale-out.md", "src/Caching/README.md",
-            "src/SignalR/README.md", "docs/inspecting.md", "docs/queries.md", "docs/values.md",
-            "docs/transactions.md", "docs/migrations.md",
-        }.SelectMany(static page =>
-            File.ReadAllText(Path.Combine(Root(), page)).Split("```csharp\n").Skip(1).Select((part, index) =>
-                new TestCaseData(part.Split("```")[0]).SetArgDisplayNames($"{page}, {index + 1}")));
+        Directory.GetFiles(Path.Combine(Root(), "docs/embedding"), "*.md")
+            .Select(static path => $"docs/embedding/{Path.GetFileName(path)}")
+            .Where(static page => page != "docs/embedding/moving.md").Order(StringComparer.Ordinal)
+            .Concat(Packages.Select(static package => $"src/{package}/README.md"))
+            .SelectMany(static page =>
+                File.ReadAllText(Path.Combine(Root(), page)).Split("```csharp\n").Skip(1).Select((part, index) =>
+                    new TestCaseData(part.Split("```")[0]).SetArgDisplayNames($"{page}, {index + 1}")));
 
     [TestCaseSource(nameof(Blocks))]
     public void Code_InAPage_Compiles(string code)

@@ -16,7 +16,7 @@ internal sealed class NodeTests
     /// <summary>Emulation makes pods slow to start.</summary>
     private const string Wait = "kubectl wait --timeout 10m";
 
-    private readonly ManualPage _page = ManualPage.Read("docs/tutorial.md");
+    private readonly ManualPage _page = ManualPage.Read("docs/kubernetes/quick-start.md");
     private DebianGuest _guest = null!;
 
     [OneTimeSetUp]

@@ -22,7 +22,7 @@ public sealed class FeatureTests
 
     private static void AssertTable(IEnumerable<string> rows)
     {
-        const string Name = "kubernetes-versions.md";
+        const string Name = "versions.md";
         using var page = new StreamReader(typeof(FeatureTests).Assembly.GetManifestResourceStream(Name)!);
         string table = string.Join('\n', rows);
 

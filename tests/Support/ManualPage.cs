@@ -60,7 +60,7 @@ public sealed partial record ManualPage(string Name, string Text)
 
     /// <summary>Whether this is the page of a tool whose code has that flag.</summary>
     public bool IsOfToolWith(string flag) => Tools.Any(tool =>
-        (Name == "docs/verify.md" || Tools.Any(any => Name == $"{any}/README.md"))
+        (Name == "docs/store/verify.md" || Tools.Any(any => Name == $"{any}/README.md"))
         && Directory.EnumerateFiles(Path.Combine(Root, tool), "*.cs", SearchOption.AllDirectories)
             .Any(path => File.ReadAllText(path).Contains($"\"{flag}\"", StringComparison.Ordinal)));
 

@@ -10,7 +10,7 @@ public sealed class GuideTests
     {
         string[] sources = ["src/Testing/README.md", "samples/Operator.Tests/GreeterTests.cs"];
         Assert.That(
-            ManualPage.Read("docs/testing.md").Blocks("csharp").SelectMany(LinesOf)
+            ManualPage.Read("docs/kubernetes/testing.md").Blocks("csharp").SelectMany(LinesOf)
                 .Except(sources.SelectMany(static name => LinesOf(ManualPage.Read(name).Text))),
             Is.Empty);
     }

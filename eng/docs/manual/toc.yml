@@ -3,73 +3,73 @@
 - name: Embed the store
   items:
   - name: Embedding
-    href: ../../../docs/embedding.md
+    href: ../../../docs/embedding/quick-start.md
   - name: Values in collections
-    href: ../../../docs/values.md
+    href: ../../../docs/embedding/values.md
   - name: Querying collections
-    href: ../../../docs/queries.md
+    href: ../../../docs/embedding/queries.md
   - name: Transactions on collections
-    href: ../../../docs/transactions.md
+    href: ../../../docs/embedding/transactions.md
   - name: Changing a collection's type
-    href: ../../../docs/migrations.md
+    href: ../../../docs/embedding/migrations.md
   - name: Sharing a store among programs
-    href: ../../../docs/sharing.md
+    href: ../../../docs/embedding/sharing.md
   - name: A shared cache and SignalR
-    href: ../../../docs/scale-out.md
+    href: ../../../docs/embedding/scale-out.md
   - name: Looking inside a store
-    href: ../../../docs/inspecting.md
+    href: ../../../docs/embedding/inspecting.md
   - name: Moving from LiteDB or SQLite
-    href: ../../../docs/embedding-moving.md
+    href: ../../../docs/embedding/moving.md
   - name: Windows and macOS
-    href: ../../../docs/platforms.md
+    href: ../../../docs/embedding/platforms.md
   - name: Samples
     href: ../../../samples/README.md
 - name: Replace etcd
   items:
   - name: The store
-    href: ../../../docs/operations/store.md
+    href: ../../../docs/store/running.md
   - name: Containers
-    href: ../../../docs/operations/containers.md
+    href: ../../../docs/store/containers.md
   - name: etcd compatibility
-    href: ../../../docs/operations/etcd.md
+    href: ../../../docs/store/compatibility.md
   - name: Measuring and checking any etcd
-    href: ../../../docs/verify.md
+    href: ../../../docs/store/verify.md
   - name: Moving from etcd
-    href: ../../../docs/operations/moving.md
+    href: ../../../docs/store/moving.md
 - name: Run Kubernetes
   items:
   - name: Tutorial
-    href: ../../../docs/tutorial.md
+    href: ../../../docs/kubernetes/quick-start.md
   - name: Several machines
-    href: ../../../docs/operations/machines.md
+    href: ../../../docs/kubernetes/machines.md
   - name: Offline nodes
-    href: ../../../docs/operations/offline.md
+    href: ../../../docs/kubernetes/offline.md
   - name: Configuration
-    href: ../../../docs/operations/configuration.md
+    href: ../../../docs/kubernetes/configuration.md
   - name: Workloads
-    href: ../../../docs/operations/workloads.md
+    href: ../../../docs/kubernetes/workloads.md
   - name: Networking
-    href: ../../../docs/operations/networking.md
+    href: ../../../docs/kubernetes/networking.md
   - name: Devices and scheduling
-    href: ../../../docs/operations/scheduling.md
+    href: ../../../docs/kubernetes/scheduling.md
   - name: API server
-    href: ../../../docs/operations/apiserver.md
+    href: ../../../docs/kubernetes/apiserver.md
   - name: History and dashboard
-    href: ../../../docs/operations/history.md
+    href: ../../../docs/kubernetes/history.md
   - name: Recovery
     href: ../../../docs/operations/recovery.md
   - name: Kubernetes compatibility
-    href: ../../../docs/operations/compatibility.md
+    href: ../../../docs/kubernetes/compatibility.md
   - name: Kubernetes versions
-    href: ../../../docs/operations/kubernetes-versions.md
+    href: ../../../docs/kubernetes/versions.md
   - name: Writing an operator
-    href: ../../../docs/operators.md
+    href: ../../../docs/kubernetes/operators.md
   - name: Testing with a cluster
-    href: ../../../docs/testing.md
+    href: ../../../docs/kubernetes/testing.md
 - name: Operate either server
   items:
   - name: Running
-    href: ../../../docs/operations/running.md
+    href: ../../../docs/kubernetes/running.md
   - name: Upgrading
     href: ../../../docs/operations/upgrading.md
   - name: Backups
@@ -87,7 +87,7 @@
   - name: Bad disks
     href: ../../../docs/operations/disks.md
   - name: How a member starts
-    href: ../../../docs/operations/members.md
+    href: ../../../docs/members.md
   - name: Connections
     href: ../../../docs/operations/connections.md
   - name: Benchmarks

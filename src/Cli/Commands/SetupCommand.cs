@@ -15,7 +15,7 @@ internal static class SetupCommand
     };
 
     private static readonly Option<bool> IgnoresFaults =
-        Define.Switch("--ignore-checks", "Go on although a check of the machine fails.");
+        Define.Switch("--ignore-checks", "Continue although a check of the machine fails.");
 
     private static readonly Option<string> Timeout =
         Define.Duration("--timeout", "10m", "How long to wait for the node to be ready.");
@@ -30,7 +30,7 @@ internal static class SetupCommand
         SetupRecovery.RejoinFlag, "Set this master's former state aside first, to join a restored cluster.");
 
     private static readonly Option<bool> Forces = Define.Switch(
-        ForcedStart.Flag, "Go on as the only master, after the majority is lost for good.");
+        ForcedStart.Flag, "Continue as the only master, after the majority is lost for good.");
 
     private static readonly Option<bool> Agrees = Define.Switch(
         Confirmation.Flag, "Agree to a restore, a forced start or a new name without being asked.");
@@ -136,7 +136,7 @@ internal static class SetupCommand
         if (backup is null)
         {
             interruption.State = "This machine may be stopped, with its former state set aside. Its pods keep running. "
-                + "Repeat this command to go on.";
+                + "Repeat this command to continue.";
             await new SetupRecovery(former, UpFlags.Shared).SetAsideAsync(plan.Machine);
             return;
         }

@@ -75,7 +75,7 @@ internal static class BackupArchive
         ReadOnlySpan<byte> head = ReadHead(file);
         if (head.Length > MagicOffset && head[MagicOffset..] is [0xED, 0xDA, 0x0C, 0xED, ..])
         {
-            throw new IOException($"{file} is the backup of a store alone, without a cluster's keys: "
+            throw new IOException($"{file} is the backup of a standalone store, without a cluster's keys: "
                 + "`keelson store snapshot restore` reads it");
         }
 

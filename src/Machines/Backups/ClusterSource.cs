@@ -31,7 +31,7 @@ internal sealed record ClusterSource(Func<string, Task<(BackupManifest Manifest,
         });
         if (moment.Attachment.Length == 0)
         {
-            throw new IOException($"{moment.Timeline} is the backup of a store alone, without a cluster's keys: "
+            throw new IOException($"{moment.Timeline} is the backup of a standalone store, without a cluster's keys: "
                 + "`keelson store snapshot restore` reads it");
         }
 

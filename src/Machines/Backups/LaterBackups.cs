@@ -54,7 +54,7 @@ internal sealed class LaterBackups(string directory, Action<string> warn)
         string[] places = [.. backups.Where(Has).Select(static backup => backup.Place)];
         _troubles.Set(Key, places is [] ? null : new Trouble(
             "backups",
-            "these are not in this master's past, as after a restore or a disk that was set back, so they may have "
+            "these are not in this master's past, as after a restore or a disk that was rolled back, so they may have "
                 + $"writes that the cluster has lost. They are kept: {string.Join(", ", places)}",
             "if writes are missing, restore the newest of them. Move the others away"));
     }

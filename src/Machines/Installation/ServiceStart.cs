@@ -22,7 +22,7 @@ internal sealed class ServiceStart(string directory, HostContext context)
         "`keelson status` and `journalctl -u keelson` say more. Remove the cause, and repeat this command";
 
     /// <summary>What happens to a service that is late.</summary>
-    public string AfterTimeout { get; init; } = "; the service goes on trying";
+    public string AfterTimeout { get; init; } = "; the service keeps trying";
 
     /// <inheritdoc cref="MachineHealth.AwaitsPodNetwork"/>
     public bool AwaitsPodNetwork { get; init; } = true;

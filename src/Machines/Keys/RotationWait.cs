@@ -10,7 +10,7 @@ internal sealed record RotationWait(HostContext Context, TimeSpan Timeout, Cance
     private static readonly TimeSpan ProgressPeriod = TimeSpan.FromSeconds(5);
 
     /// <summary>What the error of a step that takes too long says about the rotation.</summary>
-    public string Outcome { get; init; } = "The cluster works. Repeat this command to go on";
+    public string Outcome { get; init; } = "The cluster works. Repeat this command to continue";
 
     /// <param name="findAwaited">Null once the step is done.</param>
     /// <exception cref="IOException">The wait takes too long.</exception>

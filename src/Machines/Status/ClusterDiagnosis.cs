@@ -77,9 +77,9 @@ internal static class ClusterDiagnosis
             yield return Finding.Error(
                 Second,
                 $"the cluster that a restore has replaced still runs at {Finding.List(facts.FormerServers)}, and this "
-                    + "node stays away from it",
-                "`keelson status` on the restored master says what to do. Only if that other cluster is to go on, run "
-                    + facts.Command("reconnect", first));
+                    + "node refuses to join it",
+                "`keelson status` on the restored master says what to do. Only if that other cluster is to continue, "
+                    + $"run {facts.Command("reconnect", first)}");
         }
 
         // The later one is not always the right one: it may be a trial of a backup.
@@ -96,8 +96,8 @@ internal static class ClusterDiagnosis
             yield return Finding.Error(
                 Second,
                 $"this node may use any of the masters of two clusters: {string.Join(", and the later ", clusters)}",
-                $"run {facts.Command("reconnect", "ADDRESS:PORT")} with the one that is to go on, and stop an unwanted "
-                    + "later one");
+                $"run {facts.Command("reconnect", "ADDRESS:PORT")} with the one that is to continue, and stop an "
+                    + "unwanted later one");
         }
     }
 

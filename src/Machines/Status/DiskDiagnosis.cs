@@ -61,7 +61,7 @@ internal static class DiskDiagnosis
         {
             return Finding.Error(
                 Topic,
-                $"this master stays out after too many repairs in a day: {cause}",
+                $"this master refuses to join after too many repairs in a day: {cause}",
                 "replace this disk; with an empty folder \"store\" the master returns by itself");
         }
 

@@ -246,8 +246,8 @@ internal static class MachineDiagnosis
                 { Error: { } error, IsStranger: false } when facts.IsNode && ready.Length > 0 => Finding.Warn(
                     Topic,
                     $"{server.Address} does not respond: {error}",
-                    "this node goes on with the others. If `keelson status` on that master is well, open its port, or "
-                        + $"give it a {FlagNames.PublicAddress}"),
+                    "this node continues with the others. If `keelson status` on that master is well, open its port, "
+                        + $"or give it a {FlagNames.PublicAddress}"),
                 { Error: { } error } =>
                     Finding.Error(Topic, $"{server.Address} does not respond: {error}", AdviceFor(server, facts)),
                 { Reason: { } reason } => Finding.Error(

@@ -23,7 +23,7 @@ internal static class StoreDiagnosis
         }
 
         return verdict.StaysOut
-            ? [Finding.Error(Topic, "this machine's member stays out", verdict.Reason)]
+            ? [Finding.Error(Topic, "this machine's member refuses to join", verdict.Reason)]
             : [Finding.Error(Topic, verdict.Reason, "the others replace this member once they have a majority")];
     }
 

@@ -76,7 +76,7 @@ internal sealed class UpgradeFollower(
             _troubles.Report(Topic, new Trouble(
                 Topic,
                 $"its part of the upgrade fails again and again: {error}",
-                "it goes on trying, and needs a master for that. If the masters' file is damaged, repeat "
+                "it keeps trying, and needs a master for that. If the masters' file is damaged, repeat "
                     + "`keelson upgrade` with the files"));
         }
     }

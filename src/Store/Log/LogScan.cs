@@ -90,7 +90,7 @@ internal sealed class LogScan(IDisk disk, LogRecoveryPoint point)
         ? null
         : Damage(
             Expected(),
-            $"{_found}; {CleanShutdownMarker.FileName} says that the log goes on to sequence {next.Sequence}");
+            $"{_found}; {CleanShutdownMarker.FileName} says that the log continues to sequence {next.Sequence}");
 
     /// <summary>Reads the start record of a segment; false if it is damaged.</summary>
     public static bool TryReadStart(LogReader reader, out LogRecordHeader header, out SegmentStart start)

@@ -54,7 +54,8 @@ internal static partial class DiskLogMessages
     [LoggerMessage(132, LogLevel.Warning, "the disk responds again")]
     public static partial void DiskResponds(this ILogger logger);
 
-    [LoggerMessage(192, LogLevel.Error, "the disk is full, so the others go on without this member: free space on it")]
+    [LoggerMessage(
+        192, LogLevel.Error, "the disk is full, so the others continue without this member: free space on it")]
     public static partial void DiskIsFull(this ILogger logger, string directory);
 
     [LoggerMessage(191, LogLevel.Warning, "the disk has room again, and this member has caught up")]

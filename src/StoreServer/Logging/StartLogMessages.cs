@@ -9,10 +9,10 @@ internal static partial class StartLogMessages
     [LoggerMessage(160, LogLevel.Information, "decided who this member is")]
     public static partial void Decided(this ILogger logger, string startCase, string origin);
 
-    [LoggerMessage(161, LogLevel.Warning, "this member cannot go on as who it was")]
+    [LoggerMessage(161, LogLevel.Warning, "this member cannot keep its former identity")]
     public static partial void Reconsiders(this ILogger logger, string startCase, string reason);
 
-    [LoggerMessage(162, LogLevel.Error, "this member stays out of its cluster")]
+    [LoggerMessage(162, LogLevel.Error, "this member refuses to join its cluster")]
     public static partial void StaysOut(this ILogger logger, string startCase, string reason);
 
     [LoggerMessage(163, LogLevel.Error, "this member has no leader, and members with another log have one")]

@@ -46,7 +46,8 @@ internal sealed class RepairJournal(string directory, TimeProvider time, ILogger
         {
             throw new IOException(
                 $"replace this disk: {directory} needed {RepairsMax} repairs in a day, and then {last.Cause}. The "
-                + $"member stays out until it starts with an empty directory, or without the file \"{FileName}\"");
+                + "member refuses to join until it starts with an empty directory, "
+                + $"or without the file \"{FileName}\"");
         }
     }
 

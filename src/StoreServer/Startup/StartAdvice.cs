@@ -19,7 +19,7 @@ internal static class StartAdvice
 
     public static string Diverged(MemberReport own, PeerReply leader) =>
         $"this member has committed entries up to {own.Committed.Last.Index}, and the leader at {leader.Url} has "
-        + "others in their place: the disks of other members were set back";
+        + "others in their place: the disks of other members were rolled back";
 
     public static string DivergedFromFew(MemberFacts facts, PeerReply leader) =>
         $"{Diverged(facts.Own, leader)}. Its voters are no majority of this member's cluster, so start the other "
@@ -37,7 +37,7 @@ internal static class StartAdvice
         }
 
         return cluster.SharesGeneration(facts.Own)
-            ? "the cluster has other entries in the place of committed ones: the disks of other members were set back"
+            ? "the cluster has other entries in place of committed ones: the disks of other members were rolled back"
             : $"this member had the generation {facts.Own.Generation}, and joined {cluster.Generation}";
     }
 
@@ -52,7 +52,7 @@ internal static class StartAdvice
         + $"this member's generation {facts.Own.Generation} is stale, because {later.Url} runs the generation "
         + $"{later.Report.Generation}. To join that one, "
         + (later.Report.Cluster == facts.Own.Cluster ? Rejoin(facts) : Rejoin(facts, later))
-        + ". To go on with this one instead, "
+        + ". To continue with this one instead, "
         + $"stop the other's members for good, and delete {Path.Combine(facts.Path, StartVerdict.FileName)}";
 
     public static string Outnumbered(MemberFacts facts, PeerReply other)

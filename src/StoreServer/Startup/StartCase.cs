@@ -1,7 +1,7 @@
 namespace Keelson.StoreServer.Startup;
 
 /// <summary>
-/// The outcomes of <see cref="StartRules"/>. docs/operations/members.md explains each in a row of its table, which a
+/// The outcomes of <see cref="StartRules"/>. docs/members.md explains each in a row of its table, which a
 /// test compares with this list. The names are in the log, and in the file of a <see cref="StartVerdict"/>.
 /// </summary>
 internal enum StartCase

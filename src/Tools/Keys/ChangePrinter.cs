@@ -37,12 +37,12 @@ internal sealed class ChangePrinter(OpenedStore source, LineOutput output, KeyFo
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested && !source.IsAtRest)
         {
-            await Console.Error.WriteLineAsync($"go on with --from {_next}", CancellationToken.None);
+            await Console.Error.WriteLineAsync($"continue with --from {_next}", CancellationToken.None);
         }
         catch (Exception exception)
             when (exception is IOException or StoreException { Error: not StoreError.Compacted })
         {
-            throw new IOException($"{exception.Message}; go on with --from {_next}", exception);
+            throw new IOException($"{exception.Message}; continue with --from {_next}", exception);
         }
     }
 

@@ -30,7 +30,7 @@ internal sealed record Confirmation(bool IsGiven)
             throw new IOException($"{loss}. Nothing was changed: add {Flag} if that is meant");
         }
 
-        await AskAsync($"Note that {loss}. Go on?", stop);
+        await AskAsync($"Note that {loss}. Continue?", stop);
     }
 
     private static bool IsRefusedByInput() =>

@@ -58,7 +58,7 @@ internal static class ForcedStart
             string name = Finding.Printable(later.Name);
             throw new IOException(
                 $"{name} runs this cluster, restored or forced without this master, so nothing was changed. "
-                + $"`keelson status` says how to join it. To go on here instead, first stop {name}");
+                + $"`keelson status` says how to join it. To continue here instead, first stop {name}");
         }
 
         if (store.Leader is [_, ..] || Array.Exists(others, static member => member.Counts))
@@ -69,7 +69,7 @@ internal static class ForcedStart
         }
 
         await Console.Out.WriteLineAsync(
-            $"This master goes on alone, without {string.Join(", ", others.Select(static member => member.Name))}. "
+            $"This master continues alone, without {string.Join(", ", others.Select(static member => member.Name))}. "
             + "Writes that it has not received are lost.\n"
             + "If those masters only cannot be reached from here, stop them first: two clusters would serve.");
         await confirmation.AskAsync("Force a new cluster?", CancellationToken.None);

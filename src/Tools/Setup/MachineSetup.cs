@@ -29,7 +29,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
     private string NodeName => MachineNaming.Of(_settings);
 
     /// <summary>A second restore would be no continuation.</summary>
-    private string Continuation => IsRestored ? SetupRestore.Continuation : "Repeat this command to go on.";
+    private string Continuation => IsRestored ? SetupRestore.Continuation : "Repeat this command to continue.";
 
     private bool IsRestored => MachineLife.In(_directory).Read().Stage == MachineStage.Restored;
 

@@ -74,7 +74,7 @@ internal sealed record RestorePreview(
         }
         else if (ClusterSettings.Parse(Manifest.Flags).StoreUrls is not null)
         {
-            yield return "masters  others cannot be stopped from here, and go on with the external store: "
+            yield return "masters  others cannot be stopped from here, and continue with the external store: "
                 + "stop them first";
         }
         else if (Manifest is { AcceptsMachines: true, Peers: null } && Present is null)

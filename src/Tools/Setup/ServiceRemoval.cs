@@ -101,6 +101,6 @@ internal static class ServiceRemoval
         former.Record();
         DataDirectories.Remember(former.Directory);
         string setup = machine is { HasJoined: true } ? "keelson setup join" : "keelson setup";
-        return $"The data stays in {former.Directory}: `{setup}` goes on from it, and --delete-data deletes it.";
+        return $"The data stays in {former.Directory}: `{setup}` continues from it, and --delete-data deletes it.";
     }
 }

@@ -18,7 +18,7 @@ internal sealed class SetupRecovery(FormerMachine former, SharedFlags shared)
     public const string RejoinFlag = "--rejoin";
 
     private const string DrillNote =
-        "\nThis is a drill: the cluster of the backup goes on as before. The copy has none of its nodes or pods, "
+        "\nThis is a drill: the cluster of the backup continues as before. The copy has none of its nodes or pods, "
         + "and makes no backups. `keelson uninstall --delete-data` ends the drill.";
 
     private readonly string _directory = former.Directory;

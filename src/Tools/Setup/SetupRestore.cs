@@ -19,7 +19,7 @@ namespace Keelson.Tools.Setup;
 internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Confirmation confirmation)
 {
     public const string Continuation =
-        "The backup is restored, and the old masters wait for it: `keelson setup`, without --restore, goes on.";
+        "The backup is restored, and the old masters wait for it: `keelson setup`, without --restore, continues.";
 
     public const string DrillFlag = "--drill";
 

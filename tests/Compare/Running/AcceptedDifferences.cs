@@ -7,7 +7,7 @@ namespace Keelson.Compare.Running;
 
 /// <summary>
 /// Differences in parts of a response that are kept on purpose. Like <see cref="UpstreamDefects"/> and AvoidedInputs,
-/// all are listed in tests/Compare/README.md or docs/operations/compatibility.md.
+/// all are listed in tests/Compare/README.md or docs/kubernetes/compatibility.md.
 /// </summary>
 internal static partial class AcceptedDifferences
 {

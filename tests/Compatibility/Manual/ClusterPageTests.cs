@@ -7,11 +7,11 @@ namespace Keelson.Compatibility.Manual;
 internal sealed partial class ClusterPageTests : PageFixture
 {
     private const string Readme = "README.md";
-    private const string Operators = "docs/operators.md";
-    private const string Running = "docs/operations/running.md";
-    private const string Machines = "docs/operations/machines.md";
+    private const string Operators = "docs/kubernetes/operators.md";
+    private const string Running = "docs/kubernetes/running.md";
+    private const string Machines = "docs/kubernetes/machines.md";
     private const string Monitoring = "docs/operations/monitoring.md";
-    private const string Networking = "docs/operations/networking.md";
+    private const string Networking = "docs/kubernetes/networking.md";
     private const string Security = "docs/operations/security.md";
     private const string Backups = "docs/operations/backups.md";
     private const string Recovery = "docs/operations/recovery.md";

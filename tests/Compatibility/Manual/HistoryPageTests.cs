@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the manual's commands for the history and the dashboard work as they are written.</summary>
 internal sealed class HistoryPageTests : PageFixture
 {
-    private const string Page = "docs/operations/history.md";
+    private const string Page = "docs/kubernetes/history.md";
     private const string Ready = "Ctrl+C";
 
     [Test]

@@ -5,11 +5,11 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the shipped image and manifest give a store of three members, on Keelson with containerd.</summary>
 internal sealed class ImagePageTests : PageFixture
 {
-    private const string Store = "docs/operations/store.md";
+    private const string Store = "docs/store/running.md";
     private const string Heading = "In Kubernetes";
     private const string Scale = "Scale the StatefulSet";
     private const string Restore = "Restore the StatefulSet";
-    private const string Containers = "docs/operations/containers.md";
+    private const string Containers = "docs/store/containers.md";
 
     [Test]
     [Follows(Store, Heading, Scale, Restore)]

@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the commands for looking inside a store print what their page shows.</summary>
 internal sealed class InspectingPageTests : PageFixture
 {
-    private const string Page = "docs/inspecting.md";
+    private const string Page = "docs/embedding/inspecting.md";
 
     [Test]
     [Follows(Page)]

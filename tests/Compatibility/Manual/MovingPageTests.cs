@@ -7,7 +7,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the manual's commands lead from Debian's etcd service to the store, and back.</summary>
 internal sealed partial class MovingPageTests : PageFixture
 {
-    private const string Moving = "docs/operations/moving.md";
+    private const string Moving = "docs/store/moving.md";
     private const string Old = "etcdctl --endpoints 10.0.0.1:2379";
     private const string New = "etcdctl --endpoints 10.0.0.2:2379";
     private const string Ready = "ready to serve client requests";

@@ -6,7 +6,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: a shop behind a router loses its power and its connection, and still serves its clients.</summary>
 internal sealed partial class OfflinePageTests : PageFixture
 {
-    private const string Page = "docs/operations/offline.md";
+    private const string Page = "docs/kubernetes/offline.md";
     private const string Stored = "/var/lib/keelson/node/objects.json";
 
     /// <summary>The shop reaches the master through a NAT, and nothing reaches the shop.</summary>

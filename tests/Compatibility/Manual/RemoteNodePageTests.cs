@@ -5,10 +5,10 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: a master behind a 1:1 NAT and a node behind a home's router are set up with one line each.</summary>
 internal sealed partial class RemoteNodePageTests : PageFixture
 {
-    private const string Page = "docs/operations/machines.md";
+    private const string Page = "docs/kubernetes/machines.md";
     private const string Heading = "Nodes in other networks";
-    private const string Networking = "docs/operations/networking.md";
-    private const string Configuration = "docs/operations/configuration.md";
+    private const string Networking = "docs/kubernetes/networking.md";
+    private const string Configuration = "docs/kubernetes/configuration.md";
     private const string Security = "docs/operations/security.md";
     private const string PodNetwork = "The pod network";
 

@@ -241,7 +241,7 @@ internal sealed class RestorePageTests : PageFixture
         old.Await(Renewal);
         string before = old.Run(Renewal);
         node.Run("systemctl restart keelson");
-        node.Await("(keelson status --timeout 2s || true) | grep 'stays away from it'");
+        node.Await("(keelson status --timeout 2s || true) | grep 'refuses to join it'");
         Assert.That(old.Run($"sleep 15; {Renewal}"), Is.EqualTo(before));
         Assert.That(old.Run("kubectl get --raw /keelson/machine"), Does.Contain("\"tunnels\":[\"m1\"]"));
 
@@ -280,7 +280,7 @@ internal sealed class RestorePageTests : PageFixture
 
         string output = first.Run("keelson setup --restore cluster.tar --yes");
 
-        Assert.That(output, Does.Contain("go on with the external store").And.Contain("m2: it could not be stopped"));
+        Assert.That(output, Does.Contain("continue with the external store").And.Contain("m2: it could not be stopped"));
         Assert.That(first.Try("keelson status").Output, Does.Contain("m2 at 10.0.0.2 still runs the former cluster"));
         second.Run($"{LineIn(first.Run("keelson token create --master"))} --rejoin");
         first.Await("(keelson status || true) | grep '2 of 2 members running'");

@@ -3,10 +3,10 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the manual's commands for the store work as they are written.</summary>
 internal sealed class StorePageTests : PageFixture
 {
-    private const string Store = "docs/operations/store.md";
+    private const string Store = "docs/store/running.md";
     private const string Security = "docs/operations/security.md";
     private const string Backups = "docs/operations/backups.md";
-    private const string Etcd = "docs/operations/etcd.md";
+    private const string Etcd = "docs/store/compatibility.md";
     private const string Ready = "ready to serve client requests";
 
     [Test]

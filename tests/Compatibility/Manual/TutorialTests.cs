@@ -9,8 +9,8 @@ namespace Keelson.Compatibility.Manual;
 /// </summary>
 internal sealed partial class TutorialTests : PageFixture
 {
-    private const string Tutorial = "docs/tutorial.md";
-    private const string Running = "docs/operations/running.md";
+    private const string Tutorial = "docs/kubernetes/quick-start.md";
+    private const string Running = "docs/kubernetes/running.md";
     private const string Data = "/var/lib/keelson";
     private const string Upgrading = "docs/operations/upgrading.md";
     private const string OwnSocket = "/run/keelson/containerd/containerd.sock";
@@ -122,7 +122,7 @@ internal sealed partial class TutorialTests : PageFixture
         Assert.That(master.Run("kubectl logs db --previous"), Is.EqualTo("bye\n"));
         node.Run("systemctl stop shutdown.target", "systemctl start shutdown.target");
 
-        Assert.That(node.Run(commands[2]), Does.Contain("`keelson setup join` goes on from it"));
+        Assert.That(node.Run(commands[2]), Does.Contain("`keelson setup join` continues from it"));
         node.Run("keelson setup join");
         master.Run("kubectl wait pod/db --for condition=Ready --timeout 50s");
 

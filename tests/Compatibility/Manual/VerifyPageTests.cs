@@ -3,7 +3,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the commands of keelson-verify work as they are written, and leave others' data alone.</summary>
 internal sealed class VerifyPageTests : PageFixture
 {
-    private const string Page = "docs/verify.md";
+    private const string Page = "docs/store/verify.md";
 
     private const string StartEtcd = """
         issue server IP:10.0.0.1,IP:10.0.0.2,IP:10.0.0.3; issue client DNS:client; issue root DNS:root

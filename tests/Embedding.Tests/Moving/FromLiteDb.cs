@@ -3,7 +3,7 @@ using LiteDatabase = LiteDB.LiteDatabase;
 
 namespace Keelson.Embedding.Tests.Moving;
 
-/// <summary>The code that docs/embedding-moving.md shows to users of LiteDB.</summary>
+/// <summary>The code that docs/embedding/moving.md shows to users of LiteDB.</summary>
 internal static class FromLiteDb
 {
     public static async Task CopyAsync(LiteDatabase old, IKeelsonStore store)

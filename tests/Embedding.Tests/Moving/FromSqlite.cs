@@ -3,7 +3,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Keelson.Embedding.Tests.Moving;
 
-/// <summary>The code that docs/embedding-moving.md shows to users of a key table in SQLite.</summary>
+/// <summary>The code that docs/embedding/moving.md shows to users of a key table in SQLite.</summary>
 internal static class FromSqlite
 {
     public static async Task CopyAsync(SqliteConnection old, IKeelsonStore store)

@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Keelson.Embedding.Tests.Moving;
 
-/// <summary>Goal: what docs/embedding-moving.md says works.</summary>
+/// <summary>Goal: what docs/embedding/moving.md says works.</summary>
 public sealed class MovingTests : StoreFixture
 {
     [Test]
@@ -44,7 +44,7 @@ public sealed class MovingTests : StoreFixture
     public void Page_Code_IsWhatRunsHere()
     {
         string folder = Path.GetDirectoryName(Here())!;
-        string page = File.ReadAllText(Path.Combine(folder, "../../../docs/embedding-moving.md"));
+        string page = File.ReadAllText(Path.Combine(folder, "../../../docs/embedding/moving.md"));
         string source = WithoutIndent(
             File.ReadAllText(Path.Combine(folder, "FromLiteDb.cs"))
             + File.ReadAllText(Path.Combine(folder, "FromSqlite.cs")));

@@ -42,7 +42,7 @@ internal sealed class KeysOnLinuxTests : KeysFixture
         await watch.WaitForLineAsync("2\tput\tapp/k\t\\xff");
         watch.Terminate();
         Assert.That((await watch.WaitForEndAsync()).ExitCode, Is.Zero);
-        Assert.That(watch.Errors, Does.EndWith("go on with --from 3\n"));
+        Assert.That(watch.Errors, Does.EndWith("continue with --from 3\n"));
 
         Assert.That(
             await RunAsync("export", whole, "--prefix=app/"),

@@ -157,7 +157,7 @@ internal sealed class KeysTests : KeysFixture
         await store.DisposeAsync();
         ProcessResult ended = await watch.WaitForEndAsync();
         Assert.That(ended.ExitCode, Is.EqualTo(1));
-        Assert.That(ended.Errors, Does.Contain("go on with --from 4"));
+        Assert.That(ended.Errors, Does.Contain("continue with --from 4"));
         Assert.That(PathOf("s/local-access"), Does.Not.Exist);
     }
 

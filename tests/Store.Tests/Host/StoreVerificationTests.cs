@@ -77,7 +77,7 @@ public sealed class StoreVerificationTests : IDisposable
         Array.ForEach(Directory.GetFiles(_directory, "log-0*"), File.Delete);
         Array.ForEach(Directory.GetFiles(_directory, "root-*"), File.Delete);
 
-        Assert.That(Verify(static _ => { }), Has.Some.Contains("log-end says that the log goes on"));
+        Assert.That(Verify(static _ => { }), Has.Some.Contains("log-end says that the log continues"));
     }
 
     [Test]

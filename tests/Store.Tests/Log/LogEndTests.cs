@@ -186,7 +186,7 @@ public sealed class LogEndTests
         _log.Append(3);
         Assert.That(_log.Recover(newest: 2).Damage?.Found, Does.EndWith("sequence 4, watermark 3"));
         _log.StopCleanly();
-        Assert.That(_log.Recover(newest: 2).Damage?.Found, Does.EndWith("the log goes on to sequence 5"));
+        Assert.That(_log.Recover(newest: 2).Damage?.Found, Does.EndWith("the log continues to sequence 5"));
     }
 
     /// <summary>The lost record has sequence number 3, and is in the third block.</summary>

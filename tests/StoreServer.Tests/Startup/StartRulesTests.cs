@@ -451,7 +451,7 @@ internal sealed class StartRulesTests
     [Test]
     public void Cases_AreTheRowsOfTheManual_AndAllAreTested()
     {
-        string page = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/operations/members.md");
+        string page = Path.Combine(Path.GetDirectoryName(SourceFile())!, "../../../docs/members.md");
         IEnumerable<string> rows =
             from line in File.ReadLines(page)
             let cells = line.Split('|', StringSplitOptions.TrimEntries)

@@ -9,7 +9,7 @@ using Keelson.Client.History;
 namespace Keelson.ApiServer.Handlers.Changes;
 
 /// <summary>
-/// The resource changes.history.keelson (docs/operations/history.md). It is authorized and audited like any other, but
+/// The resource changes.history.keelson (docs/kubernetes/history.md). It is authorized and audited like any other, but
 /// discovery does not list it: programs that read every resource would copy the change log as if it were objects.
 /// </summary>
 /// <param name="changeLog">Null if no change log is kept.</param>

@@ -108,7 +108,7 @@ internal sealed class TimelineKeeper(BackupContext context, ChangeShipper shippe
             }
 
             context.Warn(
-                $"{context.Target.Place}/{own} has writes that this store lacks, as after a disk was set back. That "
+                $"{context.Target.Place}/{own} has writes that this store lacks, as after a disk was rolled back. That "
                 + "timeline stays until you delete it, and a new one begins");
         }
 

@@ -5,8 +5,8 @@ using Microsoft.Win32.SafeHandles;
 namespace Keelson.Store.Host.Disk;
 
 /// <summary>
-/// A directory on Windows or macOS, with the same files as on Linux. It is locked while it is open. docs/platforms.md
-/// has each system's rules and their sources.
+/// A directory on Windows or macOS, with the same files as on Linux. It is locked while it is open.
+/// docs/embedding/platforms.md has each system's rules and their sources.
 /// </summary>
 internal sealed class PortableDisk : IOwnedDisk
 {

@@ -16,7 +16,7 @@ internal sealed class SingleNodeOrdering : IOrdering
         if (log.LastIndex != context.Parts.State.AppliedIndex)
         {
             throw new StoreDamageException(
-                "log", 0, "the log of a store alone", "that of a member of a cluster: `keelson store` serves it");
+                "log", 0, "the log of a standalone store", "that of a member of a cluster: `keelson store` serves it");
         }
 
         return new SingleNodeOrder(log, context.Segments, context.Writing, context.Clock);
