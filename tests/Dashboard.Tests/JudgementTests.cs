@@ -123,6 +123,25 @@ internal sealed class JudgementTests
         Assert.That(cluster.ListProblems(), Is.EqualTo(["Nodes: Fault: not ready: n1. Next: look"]));
     }
 
+    [TestCase("{}", "web", "web: No endpoints")]
+    [TestCase("{}", "other", "Applications: Warning", "web: No endpoints")]
+    [TestCase("""{"status.keelson/intended":"true"}""", "other", "Applications: Warning")]
+    public void Service_WithoutPods_HasOneCard_UnlessThatIsIntended(
+        string annotations, string diagnosed, params string[] cards)
+    {
+        var cluster = new TestRecord();
+        cluster.Add(ServiceRows.Of(LiveCluster.Parse<Service>($$"""
+            {"metadata":{"name":"web","namespace":"shop","annotations":{{annotations}} },
+             "spec":{"selector":{"app":"web"} } }
+            """)));
+        cluster.Pass(TimeSpan.FromMinutes(10));
+        cluster.Diagnose(
+            new StatusFinding("warning", "applications", "no pod", "", []) { Objects = [$"Service/shop/{diagnosed}"] });
+
+        Assert.That(
+            cluster.ListProblems().Select(static card => string.Join(':', card.Split(':')[..2])), Is.EqualTo(cards));
+    }
+
     [TestCase("shop", null)]
     [TestCase("", "Nodes cannot be read: forbidden")]
     public void Nodes_ThatTheUserMayNotRead_AreNoErrorInOneNamespace(string space, string? notice)

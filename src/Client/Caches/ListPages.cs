@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Keelson.Objects.MetaV1;
 
 namespace Keelson.Client.Caches;
@@ -41,6 +42,29 @@ internal static class ListPages
         }
 
         return (new ObjectList<KubernetesObject>(first, items) { Undecodable = undecodable }, true);
+    }
+
+    /// <summary>Holds one page at a time, for callers that keep only a part of what they read.</summary>
+    /// <param name="space">Empty for all namespaces.</param>
+    /// <param name="selector">A field selector; empty for all.</param>
+    /// <param name="cancellation">Gives the requests up.</param>
+    public static async IAsyncEnumerable<T> EnumerateAsync<T>(
+        this ApiClient client, string space, string selector, [EnumeratorCancellation] CancellationToken cancellation)
+        where T : KubernetesObject, IDescribedKind
+    {
+        string next = "";
+        do
+        {
+            var options = new ListOptions { FieldSelector = selector, Limit = DefaultSize, Continue = next };
+            ObjectList<T> page = await client.ListAsync<T>(space, options, cancellation);
+            foreach (T item in page.Items)
+            {
+                yield return item;
+            }
+
+            next = page.Metadata.Continue;
+        }
+        while (next.Length > 0);
     }
 
     private static ListRequest Limited(ListRequest request, int size)

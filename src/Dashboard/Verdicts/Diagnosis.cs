@@ -31,6 +31,9 @@ internal sealed record StatusReport(IReadOnlyList<StatusFinding>? Findings);
 internal sealed record StatusFinding(
     string Severity, string Topic, string Text, string Advice, IReadOnlyList<string>? Machines)
 {
+    /// <summary>The IDs of the rows that it is about; null from a master of 0.6.0.</summary>
+    public IReadOnlyList<string>? Objects { get; init; }
+
     /// <summary>A severity of a later release is not taken for a good one.</summary>
     public Health Health => Severity switch
     {

@@ -224,7 +224,12 @@ internal sealed class Judgement
     private ClusterSummary Summarize()
     {
         IReadOnlyList<StatusFinding> findings = _facts.Diagnosis.Findings;
-        Problem[] problems = [.. FindOwnProblems(), .. findings.Where(static each => each.IsProblem).Select(ProblemOf)];
+
+        // An object that is bad has a card of its own, or its workload has one, with the logs and the last change.
+        HashSet<string> shown = [.. from row in Rows where row.State.Health == Health.Bad select row.Id];
+        bool IsShown(StatusFinding finding) => finding.Objects is [_, ..] && shown.IsSupersetOf(finding.Objects);
+        Problem[] problems =
+            [.. FindOwnProblems(), .. findings.Where(each => each.IsProblem && !IsShown(each)).Select(ProblemOf)];
         string[] gaps = [.. FindUnchecked()];
         bool hasProblems = problems.Length > 0 || Rows.Any(static row => row.Problems is { Count: > 0 });
         IEnumerable<Problem> store =

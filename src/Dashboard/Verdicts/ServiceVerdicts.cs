@@ -1,5 +1,5 @@
 using Keelson.Dashboard.Rows;
-using Keelson.Objects;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Dashboard.Verdicts;
 
@@ -52,9 +52,6 @@ internal static class ServiceVerdicts
         };
     }
 
-    /// <summary>A StatefulSet labels each pod with its name, which no template has.</summary>
-    private static bool IsSelected(ObjectRow row, ServiceDetails service) => row.Labels is { } labels
-        && service.Selector.All(pair => row.Kind == "StatefulSet" && pair.Key == WellKnown.StatefulPodLabel
-            ? pair.Value.StartsWith($"{row.Name}-", StringComparison.Ordinal)
-            : labels.GetValueOrDefault(pair.Key) == pair.Value);
+    private static bool IsSelected(ObjectRow row, ServiceDetails service) =>
+        row.Labels is { } labels && ServiceSelection.Selects(service.Selector, row.Kind, row.Name, labels);
 }

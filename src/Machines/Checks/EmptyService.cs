@@ -1,8 +1,10 @@
 using Keelson.Client;
+using Keelson.Client.Caches;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CoreV1;
+using Keelson.Objects.Selection;
 
 namespace Keelson.Machines.Checks;
 
@@ -14,40 +16,42 @@ internal sealed record EmptyService(ObjectKey Name, ServiceLack Lack)
     public static async Task<List<EmptyService>> ReadAsync(
         ApiClient client, IReadOnlyDictionary<ObjectKey, bool> hasPods, CancellationToken end)
     {
-        async Task<IEnumerable<PodTemplateSpec>> ListAsync<T>(string space, Func<T, PodTemplateSpec> template)
-            where T : KubernetesObject, IDescribedKind =>
-            (await client.ListAsync<T>(space, null, end)).Items.Select(template);
-
-        List<EmptyService> all = [];
-        foreach (string space in hasPods.Keys.Select(static key => key.Namespace).Distinct())
+        if (hasPods.Count == 0)
         {
-            PodTemplateSpec[] templates =
-            [
-                .. await ListAsync<Deployment>(space, static each => each.Spec.Template),
-                .. await ListAsync<StatefulSet>(space, static each => each.Spec.Template),
-                .. await ListAsync<DaemonSet>(space, static each => each.Spec.Template),
-                .. await ListAsync<Job>(space, static each => each.Spec.Template),
-                .. await ListAsync<CronJob>(space, static each => each.Spec.JobTemplate.Spec.Template),
-            ];
-            all.AddRange(
-                from service in (await client.ListAsync<Service>(space, null, end)).Items
-                let key = ObjectKey.Of(service)
-                where hasPods.ContainsKey(key) && !Intention.IsMarked(service.Metadata)
-                    && (!hasPods[key] || service.Spec.Ports is [_, ..])
-                select new EmptyService(key, hasPods[key] ? ServiceLack.Port : FindLack(service, templates)));
+            return [];
         }
 
-        return all;
+        // One list of each kind, however many namespaces have such a Service.
+        HashSet<string> spaces = [.. hasPods.Keys.Select(static key => key.Namespace)];
+        string scope = spaces.Count == 1 ? spaces.Single() : "";
+        IAsyncEnumerable<Workload> List<T>(Func<T, PodTemplateSpec> template)
+            where T : KubernetesObject, IDescribedKind =>
+            from each in client.EnumerateAsync<T>(scope, "", end)
+            where spaces.Contains(each.Metadata.Namespace)
+            select new Workload(each.Kind.Name, ObjectKey.Of(each), template(each).Metadata.Labels ?? []);
+
+        ILookup<string, Workload> workloads = await List<Deployment>(static each => each.Spec.Template)
+            .Concat(List<StatefulSet>(static each => each.Spec.Template))
+            .Concat(List<DaemonSet>(static each => each.Spec.Template))
+            .Concat(List<Job>(static each => each.Spec.Template))
+            .Concat(List<CronJob>(static each => each.Spec.JobTemplate.Spec.Template))
+            .ToLookupAsync(static each => each.Key.Namespace, cancellationToken: end);
+        return await
+            (from service in client.EnumerateAsync<Service>(scope, "", end)
+             let key = ObjectKey.Of(service)
+             where hasPods.ContainsKey(key) && !Intention.IsMarked(service.Metadata)
+                 && (!hasPods[key] || service.Spec.Ports is [_, ..])
+             let lack = hasPods[key] ? ServiceLack.Port : FindLack(service, workloads[key.Namespace])
+             select new EmptyService(key, lack)).ToListAsync(end);
     }
 
-    private static ServiceLack FindLack(Service service, PodTemplateSpec[] templates) =>
-        service.Metadata.OwnerReferences is [_, ..] || templates.Any(each => Selects(service, each))
+    private static ServiceLack FindLack(Service service, IEnumerable<Workload> workloads) =>
+        service.Metadata.OwnerReferences is [_, ..] || workloads.Any(each =>
+            ServiceSelection.Selects(service.Spec.Selector ?? [], each.Kind, each.Key.Name, each.Labels))
             ? ServiceLack.Replicas
             : ServiceLack.Match;
 
-    /// <summary>A StatefulSet labels each pod with its name, which no template has.</summary>
-    private static bool Selects(Service service, PodTemplateSpec template) => (service.Spec.Selector ?? []).All(pair =>
-        pair.Key == WellKnown.StatefulPodLabel || template.Metadata.Labels?.GetValueOrDefault(pair.Key) == pair.Value);
+    private sealed record Workload(string Kind, ObjectKey Key, IReadOnlyDictionary<string, string> Labels);
 }
 
 internal enum ServiceLack

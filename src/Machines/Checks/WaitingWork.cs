@@ -1,4 +1,5 @@
 using Keelson.Client;
+using Keelson.Client.Caches;
 using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.CoreV1;
@@ -43,13 +44,11 @@ internal sealed record WaitingWork(
             : null;
         return new WaitingWork(pods, await ListClaimsWithoutClassAsync(client, end), refused)
         {
-            RefusedDeployments =
-            [
-                .. (from each in (await client.ListAsync<Deployment>("", null, end)).Items
-                    from condition in each.Status.Conditions ?? []
-                    where condition is { Type: "ReplicaFailure", Status: "True", Reason: "FailedCreate" }
-                    select (ObjectKey.Of(each), condition.Message)).Take(DescribedMax),
-            ],
+            RefusedDeployments = await
+                (from each in client.EnumerateAsync<Deployment>("", "", end)
+                 from condition in each.Status.Conditions ?? []
+                 where condition is { Type: "ReplicaFailure", Status: "True", Reason: "FailedCreate" }
+                 select (ObjectKey.Of(each), condition.Message)).Take(DescribedMax).ToArrayAsync(end),
         };
     }
 
@@ -85,12 +84,10 @@ internal sealed record WaitingWork(
     {
         bool hasDefault = (await client.ListAsync<StorageClass>("", null, end)).Items.Any(static each =>
             each.Metadata.Annotations?.GetValueOrDefault(VolumeMatching.DefaultClassAnnotation) == "true");
-        return hasDefault ? [] :
-        [
-            .. from claim in (await client.ListAsync<PersistentVolumeClaim>("", null, end)).Items
-               where claim.Status.Phase == "Pending" && claim.Spec is { StorageClassName: null, VolumeName: "" }
-               select $"{claim.Metadata.Namespace}/{claim.Metadata.Name}",
-        ];
+        return hasDefault ? [] : await
+            (from claim in client.EnumerateAsync<PersistentVolumeClaim>("", "", end)
+             where claim.Status.Phase == "Pending" && claim.Spec is { StorageClassName: null, VolumeName: "" }
+             select $"{ObjectKey.Of(claim)}").ToArrayAsync(end);
     }
 }
 

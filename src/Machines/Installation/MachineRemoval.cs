@@ -226,8 +226,8 @@ internal sealed class MachineRemoval(HostContext context)
         if (verdict.Awaited.Count > 0)
         {
             throw new IOException(
-                $"without {member.Name}, the store would lack a majority: start {verdict.DescribeAwaited()}, or let "
-                + "that leave first. Nothing was changed");
+                $"without {member.Name}, the store would lack a majority: bring back {verdict.DescribeAwaited()}, "
+                + "or let that leave first. Nothing was changed");
         }
     }
 

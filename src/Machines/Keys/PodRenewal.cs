@@ -78,20 +78,9 @@ internal sealed class PodRenewal(ApiClient client, DateTimeOffset after, Rotatio
     }
 
     /// <summary>Only with their metadata and their node.</summary>
-    private async Task<List<Pod>> ListOldAsync()
-    {
-        List<Pod> old = [];
-        var page = new ListOptions { Limit = ListPages.DefaultSize };
-        do
-        {
-            ObjectList<Pod> list = await client.ListAsync<Pod>("", page, wait.Stop);
-            old.AddRange(list.Items.Where(IsOld).Select(
-                static pod => new Pod { Metadata = pod.Metadata, Spec = { NodeName = pod.Spec.NodeName } }));
-            page.Continue = list.Metadata.Continue;
-        }
-        while (page.Continue.Length > 0);
-        return old;
-    }
+    private async Task<List<Pod>> ListOldAsync() => await client.EnumerateAsync<Pod>("", "", wait.Stop).Where(IsOld)
+        .Select(static pod => new Pod { Metadata = pod.Metadata, Spec = { NodeName = pod.Spec.NodeName } })
+        .ToListAsync(wait.Stop);
 
     /// <summary>
     /// As <c>kubectl rollout restart</c> does. The time is fixed, so a repetition starts no second rollout.

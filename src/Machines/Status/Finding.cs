@@ -18,6 +18,10 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
     [JsonIgnore]
     public IReadOnlyList<string> Machines { get; init; } = [];
 
+    /// <summary>The objects of applications that it is about, each as KIND/NAMESPACE/NAME.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> Objects { get; init; } = [];
+
     /// <summary>Whether somebody has to act.</summary>
     [JsonIgnore]
     public bool IsProblem => Severity >= FindingSeverity.Warning;
@@ -49,6 +53,9 @@ internal sealed record Finding(FindingSeverity Severity, string Topic, string Te
     public static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     public Finding About(params IEnumerable<string> machines) => this with { Machines = [.. machines.Distinct()] };
+
+    public Finding OfObjects(string kind, params IEnumerable<ObjectKey> objects) =>
+        this with { Objects = [.. objects.Select(key => $"{kind}/{key}")] };
 
     public override string ToString()
     {

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Keelson.Base.Tasks;
 using Keelson.Client;
+using Keelson.Client.Caches;
 using Keelson.Client.Failover;
 using Keelson.Hosting.Clients;
 using Keelson.Hosting.Flags;
@@ -23,8 +24,6 @@ namespace Keelson.Machines.Status;
 /// <param name="timeout">The time limit of each query. Independent queries run concurrently.</param>
 internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, TimeProvider time)
 {
-    private const int PageItems = 500;
-
     private readonly ServerSurvey _servers = new(directory, timeout, time);
 
     /// <summary>Whether this process runs the machine, so that it need not be searched for.</summary>
@@ -268,21 +267,8 @@ internal sealed partial class MachineSurvey(string directory, TimeSpan timeout, 
 
     public static async Task<List<TFacts>> ListAsync<TObject, TFacts>(
         ApiClient client, string selector, Func<TObject, TFacts> describe, CancellationToken deadline)
-        where TObject : KubernetesObject, IDescribedKind
-    {
-        List<TFacts> all = [];
-        string next = "";
-        do
-        {
-            var page = new ListOptions { FieldSelector = selector, Limit = PageItems, Continue = next };
-            ObjectList<TObject> list = await client.ListAsync<TObject>("", page, deadline);
-            all.AddRange(list.Items.Select(describe));
-            next = list.Metadata.Continue;
-        }
-        while (next.Length > 0);
-
-        return all;
-    }
+        where TObject : KubernetesObject, IDescribedKind =>
+        await client.EnumerateAsync<TObject>("", selector, deadline).Select(describe).ToListAsync(deadline);
 
     private BackupFacts? ReadBackups()
     {

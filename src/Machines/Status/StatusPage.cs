@@ -60,6 +60,7 @@ internal sealed class StatusPage(MachineFacts facts, IReadOnlyList<Finding> find
         ["text"] = finding.Text,
         ["advice"] = finding.Advice,
         ["machines"] = new JsonArray([.. finding.Machines.Select(static name => JsonValue.Create(name))]),
+        ["objects"] = new JsonArray([.. finding.Objects.Select(static name => JsonValue.Create(name))]),
     };
 
     private static JsonObject ToJson(ReleasedDirectory released) => new()

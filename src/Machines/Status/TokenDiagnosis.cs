@@ -1,3 +1,4 @@
+using Keelson.ApiServer.Authentication.Tokens;
 using Keelson.Hosting.Flags;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
@@ -10,6 +11,29 @@ internal static class TokenDiagnosis
     public const string Topic = "pods' access";
 
     public static IEnumerable<Finding> Of(CheckFacts checks, MachineFacts facts) =>
+        OfLackingKeys(checks, facts).Concat(OfUnreadKeys(checks));
+
+    /// <summary>A master that fails the check of access has a line already.</summary>
+    private static IEnumerable<Finding> OfUnreadKeys(CheckFacts checks)
+    {
+        string[] unread =
+        [
+            .. from master in checks.Masters
+               where master.TokenKeys is null
+                   && master.Results.Any(static each => each is (CheckKinds.Access, CheckOutcome.Passed, _, _))
+               select master.Name,
+        ];
+        if (unread.Length > 0
+            && checks.Nodes.Any(static node => node.Results.Any(static each => each.Kind == CheckKinds.TokenKey)))
+        {
+            yield return Finding.Unchecked(
+                Topic,
+                $"not checked whether {Finding.List(unread)} accepts the tokens of running pods: "
+                    + $"/{TokenDocuments.KeysPath} could not be read there").About(unread);
+        }
+    }
+
+    private static IEnumerable<Finding> OfLackingKeys(CheckFacts checks, MachineFacts facts) =>
         from node in checks.Nodes
         from held in node.Results
         where held.Kind == CheckKinds.TokenKey

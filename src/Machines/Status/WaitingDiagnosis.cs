@@ -22,7 +22,7 @@ internal static class WaitingDiagnosis
            select Finding.Warn(
                ApplicationsTopic,
                $"the Deployment {refused.Name} cannot create its pods: {refused.Reason}",
-               "correct the Deployment, or what refuses its pods"),
+               "correct the Deployment, or what refuses its pods").OfObjects("Deployment", refused.Name),
         .. OfCrashes(checks.Nodes, facts),
         .. OfServices(checks.EmptyServices, facts),
         .. checks.ApplicationsError is { } error
@@ -41,7 +41,8 @@ internal static class WaitingDiagnosis
             : Finding.Warn(
                 ApplicationsTopic,
                 text,
-                $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows the details");
+                $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows the details")
+                .OfObjects("Pod", same);
 
     private static IEnumerable<Finding> OfCrashes(IEnumerable<CheckedMachine> nodes, MachineFacts facts) =>
         from node in nodes
@@ -49,9 +50,9 @@ internal static class WaitingDiagnosis
         let first = node.Crashing[0]
         select Finding.Warn(
             ApplicationsTopic,
-            $"on {node.Name}, containers of {Finding.List(node.Crashing)} end again and again",
+            $"on {node.Name}, containers of {Finding.List(node.Crashing)} keep crashing",
             $"{facts.Kubectl("describe", "pod", "-n", first.Namespace, first.Name)} shows how, and its logs may "
-                + "say why");
+                + "say why").OfObjects("Pod", node.Crashing);
 
     /// <summary>Some clusters reserve every node for certain pods.</summary>
     private static IEnumerable<Finding> OfTaints(WaitingWork waiting, MachineFacts facts)
@@ -88,7 +89,7 @@ internal static class WaitingDiagnosis
         let names = Finding.List(same)
         let text = $"no running pod matches the selector of the Service {names}, so calls are refused"
         let marking = facts.MarkIntended("service", same.First())
-        select same.Key switch
+        let finding = same.Key switch
         {
             ServiceLack.Replicas => Finding.Unchecked(
                 ApplicationsTopic, $"{text}. Its workload may be starting, or not meant to run now"),
@@ -97,7 +98,8 @@ internal static class WaitingDiagnosis
                 $"the pods of the Service {names} have no port with the name of its targetPort",
                 $"correct that name. {marking}"),
             _ => Finding.Warn(ApplicationsTopic, text, $"correct the selector, or the labels of its pods. {marking}"),
-        };
+        }
+        select finding.OfObjects("Service", same);
 
     private static IEnumerable<Finding> OfClaims(WaitingWork waiting, MachineFacts facts)
     {

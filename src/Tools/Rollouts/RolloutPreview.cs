@@ -54,7 +54,8 @@ internal sealed class RolloutPreview(MachineFacts facts, Release release)
         }
 
         return Present.Select(facts.JudgeStop).FirstOrDefault(static each => each.Awaited.Count > 0) is { } verdict
-            ? $"a restart would cost the store its majority: first start {verdict.DescribeAwaited()}, or let that leave"
+            ? $"a restart would cost the store its majority: first bring back {verdict.DescribeAwaited()}, "
+                + "or let that leave"
             : null;
     }
 

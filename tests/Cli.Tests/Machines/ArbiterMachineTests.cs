@@ -52,7 +52,7 @@ internal sealed class ArbiterMachineTests
         await machines[Arbiter].KillAsync();
         var node = new Node { Metadata = { Name = "m1" } };
         await machines.UntilAsync("a node", async () => await machines.ClientOf(2).CreateAsync(node) is not null);
-        await machines.ExpectAsync(2, ["leave", "m1"], 1, "would lack a majority: start m3");
+        await machines.ExpectAsync(2, ["leave", "m1"], 1, "would lack a majority: bring back m3");
         await machines.ClientOf(2).DeleteAsync(await machines.ClientOf(2).GetAsync<Node>("", "m1"));
         await machines.ClientOf(2).CreateAsync(new Node { Metadata = { Name = "m3" } });
         await machines.ExpectAsync(2, ["leave", "m3"], 0, "an arbiter is named m3 too");

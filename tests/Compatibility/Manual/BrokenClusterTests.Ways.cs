@@ -171,7 +171,7 @@ internal sealed partial class BrokenClusterTests
                 "m1",
                 "kubectl run late --image localhost/shell:1 --command /gone; sleep 30",
                 "kubectl delete pod late",
-                "WARN +applications +on m., containers of default/late end again and again"),
+                "WARN +applications +on m., containers of default/late keep crashing"),
             Lease("scheduler", "FAULT +scheduler +it makes no progress, although stranger has the lease"),
             Lease("controller", "FAULT +controllers +they make no progress, although stranger has the lease"),
             new(

@@ -280,7 +280,8 @@ internal sealed class RestorePageTests : PageFixture
 
         string output = first.Run("keelson setup --restore cluster.tar --yes");
 
-        Assert.That(output, Does.Contain("continue with the external store").And.Contain("m2: it could not be stopped"));
+        Assert.That(
+            output, Does.Contain("continue with the external store").And.Contain("m2: it could not be stopped"));
         Assert.That(first.Try("keelson status").Output, Does.Contain("m2 at 10.0.0.2 still runs the former cluster"));
         second.Run($"{LineIn(first.Run("keelson token create --master"))} --rejoin");
         first.Await("(keelson status || true) | grep '2 of 2 members running'");

@@ -212,6 +212,19 @@ internal sealed class CheckDiagnosisTests
     }
 
     [Test]
+    public void Master_WhoseKeysCannotBeRead_IsNamedAsUnchecked()
+    {
+        CheckedMachine[] masters = [new("m1") { Results = [CheckResult.Of(CheckKinds.Access, "", null)] }];
+        CheckedMachine[] nodes = Nodes();
+        nodes[1] = nodes[1].With(
+            CheckPage.Of(new CheckResult(CheckKinds.TokenKey, CheckOutcome.Passed, "old", "shop/web")), error: null);
+
+        Assert.That(
+            MachineDiagnosis.Of(Cluster with { Checks = new(masters, nodes) }).Select(static each => $"{each}"),
+            Has.One.Match(@"^\?.*whether m1 accepts the tokens.* /openid/v1/jwks could not be read"));
+    }
+
+    [Test]
     public void Failure_ThatFollowsFromAnother_GetsNoAdviceOfItsOwn()
     {
         CheckedMachine[] nodes = Nodes();

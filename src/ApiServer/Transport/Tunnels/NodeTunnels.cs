@@ -15,6 +15,9 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     /// <summary>A node that connects again has working paths, so it soon hears through an intact tunnel.</summary>
     private static readonly TimeSpan ReplacedAnswerMax = TimeSpan.FromSeconds(1);
 
+    /// <summary>Most nodes that stay away for longer have been removed.</summary>
+    private static readonly TimeSpan PartingAgeMax = TimeSpan.FromDays(30);
+
     private readonly Lock _lock = new();
 
     /// <summary>The newest tunnel, and at most one before it, whose streams may go on.</summary>
@@ -53,6 +56,7 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
     {
         lock (_lock)
         {
+            _checks ??= StartChecks();
             if (!_byNode.ContainsKey(node))
             {
                 _partings[node] = new(TunnelLack.Expired, time.GetTimestamp(), TimeSpan.Zero);
@@ -164,6 +168,13 @@ internal sealed class NodeTunnels(TimeProvider time) : IDisposable
         lock (_lock)
         {
             all = [.. _byNode.Values];
+            foreach ((string node, Parting parting) in _partings)
+            {
+                if (time.GetElapsedTime(parting.Timestamp) > PartingAgeMax)
+                {
+                    _partings.Remove(node);
+                }
+            }
         }
 
         foreach ((int age, Held held) in all.SelectMany(static ofNode => ofNode.Index()))
