@@ -41,7 +41,7 @@ test: ## Run the tests that need only the .NET SDK (under ten minutes)
 	@eng/test.sh
 
 test-all: ## Run all tests and the linters (needs Debian and root)
-## PART=basic,lint,system,slow,simulation,portable,wine,native,arm64,packages,kernel
+## PART=basic,lint,system,long,slow,simulation,portable,wine,native,arm64,packages,kernel
 	@eng/test.sh "$(or $(PART),all)"
 
 check: ## Check the formatting of uncommitted files, then run `make test`

@@ -25,7 +25,7 @@ need() {
     fi
 }
 
-starts_peers() { has_part system || has_part slow || has_part native || has_part arm64; }
+starts_peers() { has_part system || has_part long || has_part slow || has_part native || has_part arm64; }
 
 find_missing() {
     find_missing_for_kernel

@@ -12,7 +12,8 @@ source eng/portable.sh
 source eng/arm64.sh
 source eng/kernel.sh
 
-all_parts=(basic lint system slow simulation portable wine native arm64 packages kernel)
+all_parts=(basic lint system long slow simulation portable wine native arm64 packages kernel)
+store_suites=(Keelson.Store.Tests Keelson.StoreServer.Tests)
 
 has_part() { [[ " ${parts[*]} " = *" $1 "* ]]; }
 
@@ -49,14 +50,25 @@ part_lint() {
     check "the check of the dashboard's page" eng/page.sh
 }
 
-# Three suites of any kind would leave a third of two processors idle. Four of any kind would at times miss deadlines.
-part_system() {
+# $1: which tests, then the suites. Three suites of any kind would leave a third of two processors idle. Four of any
+# kind would at times miss deadlines.
+run_waiting_suites() {
     local -A suites_max=([waits]=2 [sleeps]=2 [computes]=1)
+    run_suites "($1) && !(cat == Basic || cat == Slow || cat == Simulation || cat == Arm64)" "${@:2}"
+}
+
+# The store's crashes and repairs are tested for each change, because a fault there loses data.
+part_system() {
     local suites
     provide_release
-    mapfile -t suites < <(suites_with "$(category 'Long|System')")
-    local others='cat == Basic || cat == Slow || cat == Simulation || cat == Arm64'
-    run_suites "(cat == Long || cat == System) && !($others)" "${suites[@]}"
+    mapfile -t suites < <({ suites_with "$(category System)" && printf '%s\n' "${store_suites[@]}"; } | sort -u)
+    run_waiting_suites "cat == System || (cat == Long && test =~ /^Keelson.Store(Server)?.Tests/)" "${suites[@]}"
+}
+
+part_long() {
+    local suites
+    mapfile -t suites < <(suites_with "$(category Long)" | grep -vxF -f <(printf '%s\n' "${store_suites[@]}"))
+    run_waiting_suites 'cat == Long && cat != System' "${suites[@]}"
 }
 
 # On the .NET runtime, these tests' clusters would spend most of their time limits on compiling.

@@ -44,8 +44,8 @@ jobs:
       matrix:
         part: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request')
-          && '["lint", "system"]'
-          || '["lint", "system", "slow", "simulation", "portable", "wine", "native", "arm64", "packages"]') }}
+          && '["lint", "system", "long"]'
+          || '["lint", "system", "long", "slow", "simulation", "portable", "wine", "native", "arm64", "packages"]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     # The real peers come from Debian. The tests make namespaces, cgroups and overlay mounts, which cannot lie on the

@@ -11,7 +11,7 @@ namespace Keelson.Chaos.Tests;
 [NonParallelizable]
 internal sealed class HomesTests
 {
-    [TestCase(0, Category = "System", TestName = "Nodes_BehindNats_AreReachedByEachMaster_AndByEachOthersPods")]
+    [TestCase(0, Category = "Long", TestName = "Nodes_BehindNats_AreReachedByEachMaster_AndByEachOthersPods")]
     [TestCase(1, Category = "Slow", TestName = "Nodes_AlsoBehindABalancerOrAProxy_OutliveEachMaster")]
     public async Task RunAsync(int rounds)
     {
