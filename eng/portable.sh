@@ -1,5 +1,5 @@
 # Sourced by eng/test.sh. The tests of the path that the libraries take on Windows and macOS:
-# see docs/embedding/platforms.md.
+# see docs/internals/libraries.md.
 
 # Copies each build into a folder "portable" beside it, with the switch in its runtime settings. So the programs that
 # a suite starts avoid Linux's calls too.

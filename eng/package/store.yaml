@@ -1,5 +1,5 @@
 # Three members of the store, for any namespace. Pods of that namespace reach them at http://keelson-store:2379.
-# The manual has the steps: docs/store/running.md.
+# The manual has the steps: docs/store/kubernetes.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

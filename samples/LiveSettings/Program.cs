@@ -17,4 +17,4 @@ using (ChangeToken.OnChange(settings.GetReloadToken, changed.SetResult))
     await changed.Task;
 }
 
-Console.WriteLine($"It goes on with {settings["Greeting:Text"]}");
+Console.WriteLine($"It continues with {settings["Greeting:Text"]}");

@@ -1,4 +1,4 @@
-# Three replicas of the image notes:1. See docs/embedding/sharing.md.
+# Three replicas of the image notes:1. See docs/embedding/replication.md.
 apiVersion: v1
 kind: Service
 metadata: {name: notes}

@@ -2,7 +2,7 @@ using Keelson.ApiServer.Tokens;
 
 namespace Keelson.ApiServer.Access.Options;
 
-/// <summary>External authenticators and authorizers (docs/operations/security.md).</summary>
+/// <summary>External authenticators and authorizers (docs/operations/api-access.md).</summary>
 public sealed record AccessOptions
 {
     internal const string AlwaysAllow = "AlwaysAllow";

@@ -102,7 +102,7 @@ public sealed record ApiServerOptions
     /// <summary>The ports that services can have on nodes. The default is kube-apiserver's.</summary>
     public PortRange NodePorts { get; init; } = new(30000, 32767);
 
-    /// <summary>File with static tokens (docs/operations/security.md); null for none.</summary>
+    /// <summary>File with static tokens (docs/operations/api-access.md); null for none.</summary>
     public string? TokenFile { get; init; }
 
     /// <summary>Issuers of tokens, webhooks and proxies; by default there are none.</summary>

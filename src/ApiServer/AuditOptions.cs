@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Audit;
 
-/// <summary>Which requests an API server records, and where (docs/operations/security.md).</summary>
+/// <summary>Which requests an API server records, and where (docs/operations/audit-log.md).</summary>
 /// <param name="PolicyFile">A Policy of audit.k8s.io/v1.</param>
 public sealed record AuditOptions(string PolicyFile)
 {

@@ -1,6 +1,6 @@
 namespace Keelson.ApiServer.Encryption;
 
-/// <summary>Which objects an API server encrypts in its store, and how (docs/operations/security.md).</summary>
+/// <summary>Which objects an API server encrypts in its store, and how (docs/operations/encryption.md).</summary>
 /// <param name="ConfigurationFile">An EncryptionConfiguration of apiserver.config.k8s.io/v1.</param>
 public sealed record EncryptionOptions(string ConfigurationFile)
 {

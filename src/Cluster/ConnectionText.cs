@@ -40,7 +40,7 @@ internal sealed partial class ConnectionText
             {
                 // The cluster would discard what was written to it alone.
                 throw new IOException(
-                    $"expected a store of its own in {Directory}, found a member of a cluster: add Replicas and "
+                    $"expected a standalone store in {Directory}, found a member of a cluster: add Replicas and "
                     + "Address, and shrink the cluster to one replica before you leave them out");
             }
         }

@@ -10,7 +10,7 @@ internal static class MemberOptions
         nameof(ClusterStoreOptions.Members),
         nameof(ClusterStoreOptions.IsJoining),
         nameof(ClusterStore.AddMemberAsync),
-        "stop all, and begin anew from a backup of the best one's directory");
+        "stop all, and begin anew from a backup of the most recent one's directory");
 
     /// <summary>Fills in what follows from the replicas and from the store's options.</summary>
     /// <exception cref="ArgumentException">Some options do not fit together.</exception>

@@ -82,7 +82,7 @@ public sealed partial class KeyValueStore : IStoreHealth
         if (engine.State.Alarms.HasFlag(AlarmFlags.NoSpace))
         {
             return "a server's quota has raised an alarm. "
-                + (IsReplicated ? "Restart this replica to end it" : $"Call {nameof(DisarmAlarmAsync)}");
+                + (IsReplicated ? "Restart this replica to clear it" : $"Call {nameof(DisarmAlarmAsync)}");
         }
 
         if (_member?.ReachedQuotaBytes is { } quota)
@@ -105,7 +105,7 @@ public sealed partial class KeyValueStore : IStoreHealth
         if (failure is null && _member is not null && !_isDisposed)
         {
             // The reason is only text, because an inner exception would say that this is not transient.
-            return StoreException.Because(StoreError.Stopped, "this replica takes the others' data; repeat the call");
+            return StoreException.Because(StoreError.Stopped, "this replica loads the others' data; repeat the call");
         }
 
         return new StoreException(

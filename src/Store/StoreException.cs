@@ -57,7 +57,7 @@ public sealed class StoreException : Exception
         StoreError.FutureRevision => "required revision is a future revision: the store is not there yet",
         StoreError.Malformed => "the request cannot be read",
         StoreError.LeaseTtlTooLarge => "too long for a lease: keys that are to stay are put without one",
-        StoreError.LeaseNotFound => "requested lease not found: it ended or was never granted",
+        StoreError.LeaseNotFound => "requested lease not found: it has expired, was revoked, or was never granted",
         StoreError.LeaseExists => "lease already exists: choose another id, or 0 to have one chosen",
         StoreError.NoSpace => "database space exceeded",
         StoreError.TooManyRequests => "too many requests are waiting: slow down and try again",
@@ -71,7 +71,7 @@ public sealed class StoreException : Exception
         StoreError.ConditionFailed => "the settings have changed since the request was decided on: nothing happened",
         StoreError.PermissionDenied => "access denied: check the user, its password and its roles",
         StoreError.Unknown => "the server's response is none that a store gives",
-        StoreError.ReadOnly => "expected a store of its own, found the directory of a cluster's member, which can only "
+        StoreError.ReadOnly => "expected a standalone store, found the directory of a cluster's member, which can only "
             + "be read: write through the cluster, or restore a snapshot of this store into a new directory. If "
             + "it is that of a single server which has crashed, start and stop that server first",
         _ => $"the request was refused: {error}",

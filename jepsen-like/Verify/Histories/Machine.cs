@@ -175,7 +175,7 @@ internal sealed partial class Machine(string name, string address, string folder
         }
 
         // A member that was told to rejoin repeats that advice before its next one. JSON may escape backticks.
-        string advice = line[Math.Max(0, line.IndexOf("To take back the wish to rejoin", StringComparison.Ordinal))..];
+        string advice = line[Math.Max(0, line.IndexOf("To cancel the request to rejoin", StringComparison.Ordinal))..];
         if (PrintedCommand().Match(advice.Replace("\\u0060", "`", StringComparison.Ordinal)) is { Success: true } found)
         {
             bool isAlarm = line.Contains("so neither stops", StringComparison.Ordinal);

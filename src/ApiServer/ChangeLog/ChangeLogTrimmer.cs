@@ -183,7 +183,7 @@ internal sealed class ChangeLogTrimmer(
             $"the history lacked room within the last hour: {lost}",
             budget.Bytes < budget.BytesMax
                 ? MakeRoom
-                : "this warning ends by itself. If it recurs while the store and its disk have room, raise "
+                : "this warning clears by itself. If it recurs while the store and its disk have room, raise "
                     + $"--history-size from {size}, to an eighth of the store's quota at most");
     }
 

@@ -68,7 +68,7 @@ internal static class StoreCommand
             new("inspect", "Show the files, sizes and revisions of a stopped store"),
             static (directory, _) => StoppedStore.InspectAsync(directory));
         Command acknowledge = OnDirectory(
-            new("acknowledge-loss", "End the alert about lost writes, and keep their folder"),
+            new("acknowledge-loss", "Clear the alert about lost writes, and keep their folder"),
             static (directory, _) => MemberNotes.AcknowledgeLossAsync(directory),
             "Data directory of the member, which may be running.");
         Option<string> peer = Define.Flag<string>(

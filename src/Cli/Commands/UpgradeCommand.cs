@@ -21,12 +21,12 @@ internal static class UpgradeCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var pace = new PaceFlags();
-        Option<bool> cancels = Define.Switch("--cancel", "Stop the upgrade, and take back the machines that have it.");
+        Option<bool> cancels = Define.Switch("--cancel", "Stop the upgrade, and roll back the machines that have it.");
         Option<bool> returns = Define.Switch("--rollback", "Return all machines to their previous program.");
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
         var checks = new Option<bool>(UpgradePreparation.CheckFlag) { Hidden = true };
         var guards = new Option<bool>(GuardUnit.Flag) { Hidden = true };
-        var command = new Command("upgrade", "Upgrade all machines, and go back if one fails (run on a master)")
+        var command = new Command("upgrade", "Upgrade all machines, and roll back if one fails (run on a master)")
         {
             files, cancels, returns, agrees, checks, guards,
         };

@@ -43,7 +43,7 @@ internal sealed class NodeResourceFlags
 
     private readonly Option<int> _podGrace = Define.Flag<int>(
         "--eviction-max-pod-grace-period",
-        "Seconds that a pod gets to end when a soft threshold evicts it; -1 for its own grace period.")
+        "Seconds that a pod gets to stop when a soft threshold evicts it; -1 for its own grace period.")
         .WithDefault(0).Between(int.MinValue, int.MaxValue, "a number of seconds");
 
     /// <param name="isServer">Whether eviction has the kubelet's default. Otherwise it is off.</param>

@@ -1,6 +1,6 @@
 namespace Keelson.Client.History;
 
-/// <summary>A page of the change log, newest change first (docs/kubernetes/history.md).</summary>
+/// <summary>A page of the change log, newest change first (docs/kubernetes/history-reference.md).</summary>
 internal sealed record ChangeList(IReadOnlyList<ChangeEntry> Items, string ResourceVersion)
 {
     public const string Group = "history.keelson";

@@ -1,6 +1,6 @@
 namespace Keelson.Client.History;
 
-/// <summary>A page of what a namespace had at a time (docs/kubernetes/history.md).</summary>
+/// <summary>A page of what a namespace had at a time (docs/kubernetes/history-reference.md).</summary>
 /// <param name="Documents">One object each, as YAML or JSON, in the order in which to apply them.</param>
 /// <param name="Omitted">What is not among the documents, each with the reason.</param>
 /// <param name="Warnings">Later pages may repeat these warnings.</param>

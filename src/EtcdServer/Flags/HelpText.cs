@@ -24,7 +24,7 @@ public static class HelpText
           keelson store verify             Check a stopped store for corruption.
           keelson store inspect            Show the files, sizes and revisions of a stopped store.
           keelson store hashkv             Print the hash of a stopped store's key history.
-          keelson store acknowledge-loss   End the alert about lost writes, and keep their folder.
+          keelson store acknowledge-loss   Clear the alert about lost writes, and keep their folder.
           keelson store rejoin             Have a stopped member keep its data aside and join anew.
 
         """;

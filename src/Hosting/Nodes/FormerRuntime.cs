@@ -48,7 +48,7 @@ internal sealed class FormerRuntime(string directory, TimeProvider time)
                 throw new IOException(
                     $"pods of {directory}, such as {sandbox.Pod.Namespace}/{sandbox.Pod.Name}, run in the container "
                     + $"runtime at {other}, and would run a second time in {socket}. Keep that runtime with "
-                    + $"--container-runtime-endpoint {other}, or first end them: drain the node, or run "
+                    + $"--container-runtime-endpoint {other}, or first stop them: drain the node, or run "
                     + "`keelson uninstall`");
             }
         }

@@ -7,7 +7,7 @@ using Keelson.Objects.CoreV1;
 
 namespace Keelson.Machines.Cloud;
 
-/// <summary>What the file of <c>--cloud-config</c> says (docs/kubernetes/workloads.md).</summary>
+/// <summary>What the file of <c>--cloud-config</c> says (docs/kubernetes/clouds.md).</summary>
 /// <param name="Machines">By name.</param>
 /// <param name="HasRoutes">This machine gets a route to the pods of each node.</param>
 /// <param name="BalancerAddress">Where this machine listens for load balancers; null if it does not.</param>

@@ -243,7 +243,7 @@ internal sealed class MachineRemoval(HostContext context)
         using var store = new StoreMembers(master.Directory, context.Time);
         await store.RemoveAsync(member);
         await context.Output.WriteLineAsync(
-            $"{member.Name} has left the store, which ends the alarm. Its pods keep running: run "
+            $"{member.Name} has left the store, which clears the alarm. Its pods keep running: run "
             + "`keelson leave --force` there, and join it again.");
         return true;
     }

@@ -67,7 +67,7 @@ internal static class SettingsRules
     {
         { } trial when IsGuarded(record) => trial.Starts < StartsMax
             ? record with { Trial = trial with { Starts = trial.Starts + 1 } }
-            : Start(TurnBack(record, $"it has ended soon after each of {StartsMax} starts")),
+            : Start(TurnBack(record, $"it has exited soon after each of {StartsMax} starts")),
         { Phase: RolloutPhase.Returning } trial => record with
         {
             Trial = trial.IsRetrying

@@ -73,7 +73,7 @@ internal static class CauseDiagnosis
         { Kind: CheckKinds.Processes } => Finding.Warn(
             Topic,
             $"on {names}, pods have reached their limit of processes and threads: {suspect.Detail}",
-            $"end the pod that has so many, or raise pids.max of the control group {suspect.Target}"),
+            $"stop the pod that has so many, or raise pids.max of the control group {suspect.Target}"),
         { Kind: CheckKinds.Inodes } => Finding.Warn(
             Topic,
             $"on {names}, the disk of {suspect.Target} has no inodes left",

@@ -153,7 +153,7 @@ internal sealed record CheckSubject(string Kind, string Topic)
 
     private static CheckSubject[] OfOutside() =>
     [
-        new(CheckKinds.Exit, "way out")
+        new(CheckKinds.Exit, "outgoing")
         {
             Passed = "pods reach their machine's router or resolver on",
             Failed = static (machines, places) =>
@@ -162,7 +162,7 @@ internal sealed record CheckSubject(string Kind, string Topic)
                 + "purpose, let them reach TCP port 53 of one of those addresses",
             NeedsWitness = true,
         },
-        new(CheckKinds.DefaultRoute, "way out")
+        new(CheckKinds.DefaultRoute, "outgoing")
         {
             Failed = static (machines, family) => $"pods on {machines} reach no other network over {family}",
             Advice = "repair the machine's network settings or its DHCP client; `ip route` there shows what is left. "

@@ -140,7 +140,7 @@ internal static class MachineDiagnosis
                 Finding.Error(Topic, CopiedNode.Describe(facts.Machine!.Name), CopiedNode.Advise(facts.Directory)),
             null when facts.LastError is { } last => Finding.Error(
                 Topic,
-                $"{who} does not run, and has ended with: {last}",
+                $"{who} does not run, and has exited with: {last}",
                 $"correct that, and run {facts.Start()}; for more, {facts.ReadLog()}"),
             null => Finding.Error(Topic, $"{who} does not run", facts.Start()),
             { IsPaused: true } process => Finding.Error(

@@ -101,7 +101,7 @@ internal static class PodDiagnosis
             string advice =
                 $"{facts.Command("logs", node.Name)} may say why. A restart of its service makes it report anew";
             yield return (same.Key
-                ? Finding.Warn(Topic, text, $"after a forced deletion it ends by itself. Otherwise {advice}")
+                ? Finding.Warn(Topic, text, $"after a forced deletion it stops by itself. Otherwise {advice}")
                 : Finding.Error(Topic, text, advice)).About(node.Name);
         }
     }

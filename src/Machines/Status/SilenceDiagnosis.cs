@@ -60,7 +60,7 @@ internal static class SilenceDiagnosis
         where node.LastError is not null
         select new Cause(node.Name, node.LastError!, names => Finding.Error(
             Topic,
-            $"Keelson has ended on {names} with: {node.LastError}",
+            $"Keelson has exited on {names} with: {node.LastError}",
             "correct that there, and run `systemctl restart keelson`"));
 
     private static IEnumerable<Cause> OfPeerPorts(MachineFacts facts) =>
@@ -83,7 +83,7 @@ internal static class SilenceDiagnosis
         {
             PortBehaviour.Refuses => Finding.Error(
                 Topic,
-                $"Keelson has ended on {names}, or has not finished its start: {silent.Port} refuses connections",
+                $"Keelson has exited on {names}, or has not finished its start: {silent.Port} refuses connections",
                 "there, `keelson status` says why. If it is well there, another device has its address"),
             PortBehaviour.Hangs => Finding.Error(
                 Topic,

@@ -212,7 +212,7 @@ internal static class StoreDiagnosis
             ? Finding.Error(
                 Topic,
                 $"alarm CORRUPT: the data of {Finding.List(names)} is damaged",
-                $"{facts.OnMaster("leave", first)} ends the alarm; then join a master with a healthy disk")
+                $"{facts.OnMaster("leave", first)} clears the alarm; then join a master with a healthy disk")
             : Finding.Error(
                 Topic,
                 "alarm CORRUPT: the data is damaged, or differs between the members",
@@ -240,7 +240,7 @@ internal static class StoreDiagnosis
                 : Finding.Error(
                     Space,
                     $"alarm NOSPACE: new objects are refused; {used}",
-                    $"{(low.Length > 0 && !isNearQuota ? "free disk space" : Delete)}; the alarm then ends by itself");
+                    $"{(low.Length > 0 && !isNearQuota ? "free disk space" : Delete)}; the alarm clears by itself");
         }
         else if (store.UsedBytes > 0)
         {

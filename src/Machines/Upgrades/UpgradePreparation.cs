@@ -102,7 +102,7 @@ internal sealed class UpgradePreparation(RolloutSource source, TimeProvider time
     {
         if (ProcessSurvey.Read(Environment.ProcessId) is { IsReplaced: true })
         {
-            return Refuse(state, "its program was replaced since its start, so it cannot go back: restart it first");
+            return Refuse(state, "its program was replaced since its start, so it cannot roll back: restart it first");
         }
 
         if (!state.Release.IsRollback && FileReplacement.AreEqual(state.Program, UpgradeFolder.Next))

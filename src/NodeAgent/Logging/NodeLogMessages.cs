@@ -124,7 +124,7 @@ internal static partial class NodeLogMessages
     [LoggerMessage(4113, LogLevel.Warning, "the stored objects are ignored, so the node's pods wait for a master")]
     public static partial void StoredObjectsIgnored(this ILogger logger, string path, string reason);
 
-    [LoggerMessage(4500, LogLevel.Information, "the tunnel to a master has ended")]
+    [LoggerMessage(4500, LogLevel.Information, "the tunnel to a master has closed")]
     public static partial void TunnelEnded(this ILogger logger, string master, string reason);
 
     [LoggerMessage(4501, LogLevel.Information, "the node has no tunnel, so masters have to reach it at its address")]

@@ -293,10 +293,10 @@ internal static partial class LogMessages
     [LoggerMessage(92, LogLevel.Warning, "this member's disk is nearly full: free space on it")]
     public static partial void DiskIsLow(this ILogger logger, string directory, long bytesBeyondReserve);
 
-    [LoggerMessage(140, LogLevel.Warning, "ended a watch as compacted")]
+    [LoggerMessage(140, LogLevel.Warning, "closed a watch as compacted")]
     public static partial void WatchOverflowed(this ILogger logger, string reason, long readableRevision);
 
-    [LoggerMessage(211, LogLevel.Warning, "ended large responses that were not read, and held up a compaction")]
+    [LoggerMessage(211, LogLevel.Warning, "closed large responses that were not read, and held up a compaction")]
     public static partial void EndedPausedReads(this ILogger logger, int count);
 
     [LoggerMessage(210, LogLevel.Warning, "refused a response that is too large")]

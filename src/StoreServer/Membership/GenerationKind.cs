@@ -7,7 +7,7 @@ internal enum GenerationKind
     Inherited = 0,
     Founded = 1,
 
-    /// <summary>The cluster began with data: that of a backup, or of a store that was alone.</summary>
+    /// <summary>The cluster began with data: that of a backup, or of a standalone store.</summary>
     Restored = 2,
     Forced = 3,
 }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 namespace Keelson.StoreServer.Metrics;
 
 /// <summary>
-/// The engine's metrics, with etcd's names and buckets. docs/operations/monitoring.md lists those that have no meaning
+/// The engine's metrics, with etcd's names and buckets. docs/operations/metrics.md lists those that have no meaning
 /// here.
 /// </summary>
 internal sealed class EngineMetrics : IStoreObserver

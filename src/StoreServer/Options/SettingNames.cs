@@ -13,5 +13,5 @@ internal sealed record SettingNames(string Members, string Joining, string Addit
         "--initial-cluster",
         "--initial-cluster-state existing",
         "`etcdctl member add`",
-        "start the best one with --force-new-cluster");
+        "start the most recent one with --force-new-cluster");
 }

@@ -21,7 +21,7 @@ internal sealed class PeerReceiver(Stream stream, IPeerEvents events, PeerContex
     private static readonly RpcStatus Revoked = new(
         StatusCode.PermissionDenied,
         "this certificate was revoked when its arbiter left the cluster: run `keelson leave --force` here, and join "
-        + "with a new line of `keelson token create --arbiter`");
+        + "with a new join command from `keelson token create --arbiter`");
 
     private readonly PeerFrameReader _reader = new(stream) { PayloadBytesMax = HelloBytesMax };
 

@@ -198,7 +198,7 @@ internal static class StartAdvice
             : "");
 
     public static string WasAlone(MemberFacts facts, bool isJoining) =>
-        $"{facts.Path} has the data of a store that was alone, and that of the other members would replace it: "
+        $"{facts.Path} has the data of a standalone store, and that of the other members would replace it: "
         + (isJoining
             ? "join with an empty directory"
             : "start this member as the only one first, then add the others to it");
@@ -206,7 +206,7 @@ internal static class StartAdvice
     public static string ReplicaHasData(MemberFacts facts, bool isFirst) =>
         $"expected {facts.Path} to be empty, since "
         + (isFirst ? "the other replicas have a cluster already" : "only the first replica may begin with data")
-        + "; found a backup or a store that was alone. To begin with that data, give it to the first replica, and "
+        + "; found a backup or a standalone store. To begin with that data, give it to the first replica, and "
         + "empty directories to the others";
 
     /// <summary>Explains why no leader made a requested change; empty if one did.</summary>
@@ -253,7 +253,7 @@ internal static class StartAdvice
     {
         if (facts.WantsRejoin)
         {
-            return $". To take back the wish to rejoin, delete {Path.Combine(facts.Path, RejoinRequest.FileName)}";
+            return $". To cancel the request to rejoin, delete {Path.Combine(facts.Path, RejoinRequest.FileName)}";
         }
 
         return facts.Verdict?.Case == StartCase.FalseStart || facts is { Origin: null, Loss: null, Verdict: not null }

@@ -37,7 +37,7 @@ internal static class ImportFile
 
         await Console.Error.WriteLineAsync(
             $"imported {KeyProgress.Count(import.Written)}"
-            + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had ended")
+            + (import.Expired == 0 ? "" : $", and left out {import.Expired} whose lease had expired")
             + (import.OfIndexes == 0 ? "" : $"; left out {import.OfIndexes} of indexes, which their programs build")
             + (import.OfCachesAndHubs == 0 ? "" : $"; left out {import.OfCachesAndHubs} of caches and hubs")
             + (import.HasLeftOutPageKey ? "; left out the secret for page tokens, since each store has its own" : ""),

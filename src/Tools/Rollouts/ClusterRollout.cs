@@ -41,7 +41,7 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, RolloutPac
         }
 
         string rest = kind == PlanKind.Upgrade ? "`keelson upgrade --rollback`" : "another `keelson config set`";
-        string kept = $"The machines that have it keep it, until {rest} takes it back";
+        string kept = $"The machines that have it keep it, until {rest} rolls it back";
         await Console.Out.WriteLineAsync(plan switch
         {
             null => throw new IOException($"expected {kind.Noun} to cancel, found none"),
@@ -162,7 +162,7 @@ internal sealed class ClusterRollout(PlanKind kind, string directory, RolloutPac
         if (last.Plan is { IsBusy: true, Release: var busy })
         {
             throw new IOException(
-                $"another {busy.Words.Title} is under way: `{kind.Command}` shows it, and --cancel takes it back");
+                $"another {busy.Words.Title} is under way: `{kind.Command}` shows it, and --cancel rolls it back");
         }
 
         await new RolloutStart(store, directory, pace).RunAsync(given, last, confirmation);

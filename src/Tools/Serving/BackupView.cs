@@ -96,7 +96,7 @@ internal static class BackupView
     private static async Task WaitAsync(string subject, string example, Task failed, CancellationToken stop)
     {
         await Console.Out.WriteLineAsync(
-            $"serving {subject}, read-only:\n  {example}\nCtrl+C ends it", CancellationToken.None);
+            $"serving {subject}, read-only:\n  {example}\nCtrl+C stops it", CancellationToken.None);
         if (await Task.WhenAny(failed, Task.Delay(Timeout.Infinite, stop)) == failed)
         {
             throw new IOException($"the view's store has failed: check the disk of {Path.GetTempPath()}");

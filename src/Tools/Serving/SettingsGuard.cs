@@ -56,7 +56,7 @@ internal sealed class SettingsGuard(string directory)
         _life.TryChange(record => SettingsRules.Judge(record, failure), Console.Error.WriteLine);
         if (failure is not null && _life.TryRead()?.Trial?.Phase == RolloutPhase.Returning)
         {
-            StopSignals.Restart($"the new settings are taken back, because {failure}");
+            StopSignals.Restart($"the new settings are rolled back, because {failure}");
         }
     }
 

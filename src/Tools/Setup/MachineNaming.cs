@@ -48,7 +48,7 @@ internal sealed class MachineNaming(FormerMachine former, Confirmation confirmat
         if (new FormerRuntime(former.Directory, TimeProvider.System).HasPods)
         {
             await confirmation.RequireAsync(
-                $"the name {name} ends the pods of the node {_last}, and those with a volume on this machine cannot "
+                $"the name {name} stops the pods of the node {_last}, and those with a volume on this machine cannot "
                     + $"start again until it is called {_last}",
                 CancellationToken.None);
         }

@@ -20,7 +20,7 @@ internal sealed class MachineRestore(FormerMachine former, SharedFlags shared, R
         Stop the old masters that still run. Then, once this one does:
           masters  `keelson leave --force` on an old one, and the line of `keelson token create --master`
           nodes    `keelson reconnect ADDRESS:PORT` on each, if this master has a new address
-          others   `keelson status` shows the machines that stay away, and `keelson leave NAME` removes one
+          others   `keelson status` shows the machines that are missing, and `keelson leave NAME` removes one
         """;
 
     /// <summary>After <c>keelson install</c>, the same command line has always been a rehearsal in ./data.</summary>

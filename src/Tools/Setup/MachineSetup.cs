@@ -311,7 +311,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
 
                 To add a node, run this on it within {hours:0} hours:
                   {join}
-                `keelson token create` prints a new line, and with --master one for a master.
+                `keelson token create` prints another join command; add --master for a master.
                 """);
         }
     }

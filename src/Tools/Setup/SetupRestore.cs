@@ -118,7 +118,7 @@ internal sealed class SetupRestore(FormerMachine former, SharedFlags shared, Con
             await Task.Delay(RetryDelays.UntilReady, stop);
         }
 
-        throw new IOException($"another restore is running in {_directory}: wait for it, or end it");
+        throw new IOException($"another restore is running in {_directory}: wait for it, or stop it");
     }
 
     /// <param name="grows">Whether the backup still takes their writes, so that it must get the last ones.</param>

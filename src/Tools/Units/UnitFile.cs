@@ -70,7 +70,7 @@ internal static class UnitFile
                 + "for other machines as long as it takes",
             plan.CanLeave
                 ? "starts again two seconds after a failure, but stays down once it has left its cluster"
-                : "starts again two seconds after it ends",
+                : "starts again two seconds after it exits",
             plan.Runtime is null || EndsPods(plan) ? null : "leaves the pods running when it stops or restarts",
             $"logs to the journal: journalctl -u {UnitPlan.NameOf(plan.Role)}",
         ]).OfType<string>();

@@ -24,7 +24,7 @@ internal sealed partial class BrokenClusterTests
             Firewall("prerouting", $"ip saddr {Pods} th dport 53 drop", "FAULT +DNS +pods on m2 resolve no name"),
             Firewall("prerouting", $"ip saddr {Pods} notrack", "FAULT +services +pods on m2"),
             Firewall("forward", "tcp dport 6443 drop", "FAULT +services +pods on m2 do not reach the API's Service"),
-            Firewall("forward", "ip daddr 10.0.0.0/24 tcp dport != 6443 drop", "FAULT +way out +pods on m2 do not"),
+            Firewall("forward", "ip daddr 10.0.0.0/24 tcp dport != 6443 drop", "FAULT +outgoing +pods on m2 do not"),
             Firewall("prerouting", "iifname eth0 tcp dport 30000-32767 drop", "FAULT +node ports .* but not on m2")
                 with { Cause = "" },
             Firewall("output", "udp dport 53 drop", "FAULT +outside DNS +pods on m2") with { Cause = "" },
@@ -76,7 +76,7 @@ internal sealed partial class BrokenClusterTests
                 "m2",
                 "ip route replace default via 10.0.0.1; keelson status >/dev/null; ip route del default",
                 "ip route add default via 10.0.0.1",
-                "FAULT +way out +pods on m2 .* lost its default route"),
+                "FAULT +outgoing +pods on m2 .* lost its default route"),
             new(
                 "m2",
                 $"{InPod} ip route show default >route; {InPod} ip route del default",
@@ -85,7 +85,7 @@ internal sealed partial class BrokenClusterTests
         ],
         ["nodes"] =
         [
-            Unit("stop", "start", "keelson", "FAULT +cause +Keelson has ended on m2"),
+            Unit("stop", "start", "keelson", "FAULT +cause +Keelson has exited on m2"),
             Signal("keelson", "FAULT +cause +Keelson seems to hang on m2"),
             Unit("stop", "start", "keelson-containerd", "on m2: the container runtime is down"),
             Signal("keelson-containerd", "on m2: the container runtime hangs"),
@@ -114,7 +114,7 @@ internal sealed partial class BrokenClusterTests
                 $"sed -i '/^ExecStart/s/$/ --max-pod=9/' {UnitFile}; systemctl daemon-reload; "
                     + "systemctl restart keelson || true",
                 $"sed -i 's/ --max-pod=9//' {UnitFile}; systemctl daemon-reload; systemctl restart keelson",
-                "FAULT +cause +Keelson has ended on m2 with: .*--max-pod=9"),
+                "FAULT +cause +Keelson has exited on m2 with: .*--max-pod=9"),
             new(
                 "m1",
                 $"cp {TokenKey} .; openssl genrsa -out {TokenKey}; systemctl restart keelson",

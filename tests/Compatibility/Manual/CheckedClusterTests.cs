@@ -5,7 +5,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: when pods cannot do their work, <c>keelson status</c> names the machine and the cause.</summary>
 internal sealed partial class CheckedClusterTests : PageFixture
 {
-    private const string Page = "docs/operations/monitoring.md";
+    private const string Page = "docs/operations/logs.md";
 
     /// <summary>
     /// A stand-in for the Ingress controller, and a pod that never gets an address. Its policy makes the node drop the

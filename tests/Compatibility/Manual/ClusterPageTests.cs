@@ -9,12 +9,17 @@ internal sealed partial class ClusterPageTests : PageFixture
     private const string Readme = "README.md";
     private const string Operators = "docs/kubernetes/operators.md";
     private const string Running = "docs/kubernetes/running.md";
-    private const string Machines = "docs/kubernetes/machines.md";
+    private const string Reference = "docs/kubernetes/reference.md";
+    private const string RemoteNodes = "docs/kubernetes/remote-nodes.md";
+    private const string Availability = "docs/kubernetes/high-availability.md";
+    private const string Exposing = "docs/kubernetes/exposing.md";
+    private const string Status = "docs/operations/status.md";
     private const string Monitoring = "docs/operations/monitoring.md";
-    private const string Networking = "docs/kubernetes/networking.md";
-    private const string Security = "docs/operations/security.md";
+    private const string Access = "docs/operations/api-access.md";
+    private const string Encryption = "docs/operations/encryption.md";
+    private const string AuditLog = "docs/operations/audit-log.md";
     private const string Backups = "docs/operations/backups.md";
-    private const string Recovery = "docs/operations/recovery.md";
+    private const string Troubleshooting = "docs/operations/troubleshooting.md";
     private const string Upgrading = "docs/operations/upgrading.md";
     private const string Ready = "Ctrl+C";
     private const string AsAdministrator = "export KUBECONFIG=/var/lib/keelson/admin.kubeconfig";
@@ -80,13 +85,15 @@ internal sealed partial class ClusterPageTests : PageFixture
     }
 
     [Test]
-    [Follows(Security, "Add a user", "Encryption at rest", "Audit log")]
-    [Follows(Networking, "Load balancers")]
+    [Follows(Access, "Add a user")]
+    [Follows(Encryption, "Encryption at rest")]
+    [Follows(AuditLog, "Audit log")]
+    [Follows(Exposing, "Load balancers")]
     public void Cluster_IsEncrypted_Audited_AndBalancesLoad()
     {
         PageMachine machine = Boot();
-        ManualPage encryption = ManualPage.Read(Security).Section("Encryption at rest");
-        ManualPage audit = ManualPage.Read(Security).Section("Audit log");
+        ManualPage encryption = ManualPage.Read(Encryption).Section("Encryption at rest");
+        ManualPage audit = ManualPage.Read(AuditLog).Section("Audit log");
         machine.Write("encryption.yaml", encryption.Blocks("yaml").Single());
         machine.Write("policy.yaml", audit.Blocks("yaml").Single());
         machine.Run(
@@ -94,12 +101,12 @@ internal sealed partial class ClusterPageTests : PageFixture
             "sed \"s|KEY|$(head -c 32 /dev/urandom | base64)|\" encryption.yaml >/etc/keelson/encryption.yaml");
 
         RunningCommand up = machine.Start(audit.Commands.Single(), Ready);
-        ManualPage user = ManualPage.Read(Security).Section("Add a user");
+        ManualPage user = ManualPage.Read(Access).Section("Add a user");
         machine.Follow(user, [InClone, .. user.Commands, "kubectl create secret generic sample --from-literal a=b"]);
         machine.Interrupt(up);
         Assert.That(machine.Run("cat audit/audit.log"), Does.Contain("\"username\":\"ann\""));
 
-        up = machine.Start(ManualPage.Read(Networking).Section("Load balancers").Commands.Single(), Ready);
+        up = machine.Start(ManualPage.Read(Exposing).Section("Load balancers").Commands.Single(), Ready);
         machine.Run(
             InClone,
             "kubectl create service loadbalancer web --tcp 80",
@@ -114,17 +121,18 @@ internal sealed partial class ClusterPageTests : PageFixture
     }
 
     [Test]
-    [Follows(Running, "Everything in one process", "As a systemd service", "From another machine", "Shell completion")]
+    [Follows(Reference, "Everything in one process", "As a systemd service", "Shell completion")]
+    [Follows(Running, "From another machine")]
     [Follows(Backups, "A Kubernetes cluster")]
     public void Machine_RunsByHand_ThenAsAService_AndIsBackedUp()
     {
         PageMachine machine = BootWithRuntime();
-        ManualPage byHand = ManualPage.Read(Running).Section("Everything in one process");
+        ManualPage byHand = ManualPage.Read(Reference).Section("Everything in one process");
         RunningCommand up = machine.Start(byHand.Commands.First(), Ready);
         Assert.That(machine.Run(byHand.Commands.Skip(1)), Does.Contain("\nm1 "));
         machine.Interrupt(up);
 
-        machine.Follow(ManualPage.Read(Running).Section("As a systemd service"));
+        machine.Follow(ManualPage.Read(Reference).Section("As a systemd service"));
         machine.Run(AsAdministrator, "kubectl create configmap kept", "systemctl is-enabled keelson");
         machine.Follow(ManualPage.Read(Running).Section("From another machine"));
         machine.Follow(ManualPage.Read(Backups).Section("A Kubernetes cluster"));
@@ -133,7 +141,7 @@ internal sealed partial class ClusterPageTests : PageFixture
         machine.Start("keelson up --data-dir /var/lib/keelson", Ready);
         machine.Run(AsAdministrator, "kubectl get configmap kept");
 
-        machine.Follow(ManualPage.Read(Running).Section("Shell completion"));
+        machine.Follow(ManualPage.Read(Reference).Section("Shell completion"));
         Assert.That(machine.Run("COMP_LINE='keelson bac' COMP_POINT=11 keelson-complete"), Is.EqualTo("backup\n"));
     }
 
@@ -184,11 +192,11 @@ internal sealed partial class ClusterPageTests : PageFixture
     }
 
     [Test]
-    [Follows(Running, "As separate processes")]
+    [Follows(Reference, "As separate processes")]
     public void Processes_ScheduleAPod_OnTheirNode()
     {
         PageMachine machine = BootWithRuntime();
-        string[] commands = [.. ManualPage.Read(Running).Section("As separate processes").Commands];
+        string[] commands = [.. ManualPage.Read(Reference).Section("As separate processes").Commands];
         // The command's second store member is a machine that is off.
         machine.Start("etcd --listen-client-urls http://10.0.0.1:2379 --advertise-client-urls http://10.0.0.1:2379");
         machine.Start(commands[0], Ready);
@@ -197,27 +205,28 @@ internal sealed partial class ClusterPageTests : PageFixture
 
         machine.Run(AsAdministrator, "kubectl create deployment web --image=localhost/web");
         machine.Await("kubectl --kubeconfig admin.kubeconfig get pods -o wide | grep ' m1 '");
-        ManualPage user = ManualPage.Read(Security).Section("Add a user");
+        ManualPage user = ManualPage.Read(Access).Section("Add a user");
         machine.Follow(user, [AsAdministrator, .. user.Commands]);
     }
 
     [Test]
-    [Follows(Machines, "Nodes in other networks")]
+    [Follows(RemoteNodes, "Nodes in other networks")]
     public void Master_WithAPublicAddress_NamesItToNodes()
     {
         PageMachine machine = BootForSetup();
-        machine.Follow(ManualPage.Read(Machines).Section("Nodes in other networks"));
+        machine.Follow(ManualPage.Read(RemoteNodes).Section("Nodes in other networks"));
         Assert.That(machine.Run("keelson token create"), Does.Contain("join 203.0.113.7:6443,10.0.0.1:6443 "));
     }
 
     [Test]
-    [Follows(Machines, "Several machines", "Two masters and an arbiter")]
-    [Follows(Monitoring, "Status")]
-    [Follows(Recovery)]
+    [Follows(Reference, "Several machines")]
+    [Follows(Availability, "Two masters and an arbiter")]
+    [Follows(Status, "Status")]
+    [Follows(Troubleshooting)]
     public void Machines_Join_AndAreMonitored()
     {
         PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
-        string[] commands = [.. ManualPage.Read(Machines).Commands];
+        string[] commands = [.. ManualPage.Read(Reference).Section("Several machines").Commands];
         machines[0].Replacements["keelson up"] = "keelson up --listen-metrics-urls http://10.0.0.1:2381";
         machines[1].Replacements["--master"] = "--master --listen-metrics-urls http://10.0.0.2:2381";
         machines[2].Replacements["--master"] = "--master --listen-metrics-urls http://10.0.0.3:2381";
@@ -230,11 +239,11 @@ internal sealed partial class ClusterPageTests : PageFixture
         // These machines have no systemd, and so no installed directory.
         arbiter.Replacements["setup join"] = "join";
         machines[0].Replacements["--arbiter"] = "--arbiter --data-dir /var/lib/keelson";
-        string[] ofArbiter = [.. ManualPage.Read(Machines).Section("Two masters and an arbiter").Commands];
+        string[] ofArbiter = [.. ManualPage.Read(Availability).Section("Two masters and an arbiter").Commands];
         Join(arbiter, ofArbiter[1], machines[0].Run(ofArbiter[0]));
         machines[0].Run("keelson leave m5 --data-dir /var/lib/keelson");
 
-        ManualPage status = ManualPage.Read(Monitoring).Section("Status");
+        ManualPage status = ManualPage.Read(Status).Section("Status");
         machines[1].Await(status.Commands.Single());
         RequireAllScraped(machines[0]);
         machines[2].Interrupt(third);
@@ -242,7 +251,7 @@ internal sealed partial class ClusterPageTests : PageFixture
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(WithoutNumbers(result.Output.Split('\n')), Is.SupersetOf(WithoutNumbers(status.Output)));
 
-        machines[3].Follow(ManualPage.Read(Recovery));
+        machines[3].Follow(ManualPage.Read(Troubleshooting));
         machines[3].Await("keelson status | grep 'this one is ready'");
     }
 
@@ -266,7 +275,7 @@ internal sealed partial class ClusterPageTests : PageFixture
         machine.Replacements["O=developers"] = "O=system:monitoring";
         machine.Run(
         [
-            AsAdministrator, .. ManualPage.Read(Security).Section("Add a user").Commands,
+            AsAdministrator, .. ManualPage.Read(Access).Section("Add a user").Commands,
             "mv ann.crt prometheus.crt && mv ann.key prometheus.key",
             $"cp /var/lib/keelson/pki/serving-ca.crt '{PeerPrograms.Root}/docs/operations/monitoring/alerts.yml' .",
         ]);

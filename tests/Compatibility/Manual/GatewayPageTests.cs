@@ -8,7 +8,7 @@ namespace Keelson.Compatibility.Manual;
 /// </summary>
 internal sealed class GatewayPageTests : PageFixture
 {
-    private const string Page = "docs/kubernetes/networking.md";
+    private const string Page = "docs/kubernetes/exposing.md";
     private const string Heading = "Gateway API";
 
     /// <summary>It spells out the defaults, which the stand-ins lack.</summary>

@@ -4,10 +4,12 @@ namespace Keelson.Compatibility.Manual;
 internal sealed class HistoryPageTests : PageFixture
 {
     private const string Page = "docs/kubernetes/history.md";
+    private const string Dashboard = "docs/kubernetes/dashboard.md";
     private const string Ready = "Ctrl+C";
 
     [Test]
     [Follows(Page)]
+    [Follows(Dashboard)]
     public void History_OnAnotherMachineAndMaster_ListsChanges_AndBringsAnObjectBack()
     {
         (PageMachine first, PageMachine second, PageMachine laptop) = (Boot(), Boot(), Boot());
@@ -49,7 +51,7 @@ internal sealed class HistoryPageTests : PageFixture
         laptop.Write("history-reader.yaml", page.Blocks("yaml").Single());
         laptop.Run([.. page.Section("Access").Commands, $"{AsSupport} {Changes} | grep settings"]);
         Assert.That(laptop.Run("kubectl get --raw /keelson/store"), Does.Match("m1.*m2.*\"leader\":\"m[12]\""));
-        laptop.Interrupt(laptop.Start(page.Section("The dashboard").Commands.Single(), Ready));
+        laptop.Interrupt(laptop.Start(ManualPage.Read(Dashboard).Commands.Single(), Ready));
     }
 
     [Test]

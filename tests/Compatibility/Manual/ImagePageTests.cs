@@ -5,7 +5,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the shipped image and manifest give a store of three members, on Keelson with containerd.</summary>
 internal sealed class ImagePageTests : PageFixture
 {
-    private const string Store = "docs/store/running.md";
+    private const string Store = "docs/store/kubernetes.md";
     private const string Heading = "In Kubernetes";
     private const string Scale = "Scale the StatefulSet";
     private const string Restore = "Restore the StatefulSet";

@@ -5,7 +5,8 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the manual's commands for keys and for backups in S3 work as they are written.</summary>
 internal sealed class KeyPageTests : PageFixture
 {
-    private const string Security = "docs/operations/security.md";
+    private const string Certificates = "docs/operations/certificates.md";
+    private const string Encryption = "docs/operations/encryption.md";
     private const string Backups = "docs/operations/backups.md";
     private const string Data = "/var/lib/keelson";
     private const string Ready = "Ctrl+C";
@@ -22,13 +23,14 @@ internal sealed class KeyPageTests : PageFixture
         """;
 
     [Test]
-    [Follows(Security, "Rotate the CAs", "Encrypt Secrets")]
+    [Follows(Certificates, "Rotate the CAs")]
+    [Follows(Encryption, "Encrypt Secrets")]
     public void Rotation_FailsNoRequest_SurvivesCrashes_AndLocksOldCredentialsOut()
     {
         PageMachine[] machines = [BootWithRuntime(), BootWithRuntime(), BootWithRuntime()];
         (PageMachine first, PageMachine second, PageMachine node) = (machines[0], machines[1], machines[2]);
-        string[] encrypt = [.. ManualPage.Read(Security).Section("Encrypt Secrets").Commands];
-        string[] rotate = [.. ManualPage.Read(Security).Section("Rotate the CAs").Commands];
+        string[] encrypt = [.. ManualPage.Read(Encryption).Section("Encrypt Secrets").Commands];
+        string[] rotate = [.. ManualPage.Read(Certificates).Section("Rotate the CAs").Commands];
         const string Flags = "--container-runtime-endpoint /run/containerd/containerd.sock --ignore-checks";
         first.Run($"keelson setup {Flags}");
         second.Run($"{first.Run("keelson token create --master").Trim()} {Flags}");

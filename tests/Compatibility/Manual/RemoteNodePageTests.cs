@@ -5,9 +5,9 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: a master behind a 1:1 NAT and a node behind a home's router are set up with one line each.</summary>
 internal sealed partial class RemoteNodePageTests : PageFixture
 {
-    private const string Page = "docs/kubernetes/machines.md";
+    private const string Page = "docs/kubernetes/remote-nodes.md";
     private const string Heading = "Nodes in other networks";
-    private const string Networking = "docs/kubernetes/networking.md";
+    private const string WireGuard = "docs/kubernetes/wireguard.md";
     private const string Configuration = "docs/kubernetes/configuration.md";
     private const string Security = "docs/operations/security.md";
     private const string PodNetwork = "The pod network";
@@ -62,7 +62,7 @@ internal sealed partial class RemoteNodePageTests : PageFixture
     }
 
     [Test]
-    [Follows(Networking, "Changing over")]
+    [Follows(WireGuard, "Changing over")]
     [Follows(Configuration, "Settings of the cluster")]
     public void Cluster_ChangesOverToWireGuard_UnlessItsPortIsClosed()
     {
@@ -74,7 +74,7 @@ internal sealed partial class RemoteNodePageTests : PageFixture
             "kubectl wait pod far near --for condition=Ready --timeout 100s");
         const string Ping =
             "kubectl exec far -- busybox ping -c 1 -W 1 $(kubectl get pod near -o jsonpath={.status.podIP})";
-        string[] change = [.. ManualPage.Read(Networking).Section("Changing over").Commands];
+        string[] change = [.. ManualPage.Read(WireGuard).Section("Changing over").Commands];
 
         master.Replacements["config set "] = "config set --soak 1s ";
         master.Replacements["config unset "] = "config unset --soak 1s ";

@@ -46,7 +46,7 @@ internal sealed class RestorePageTests : PageFixture
     }
 
     [Test]
-    [Follows("docs/operations/backups.md", "Restore")]
+    [Follows("docs/operations/restore.md", "Restore")]
     public void Restore_BesideOldMastersAndAVirtualIP_LosesNoLaterWrite()
     {
         PageMachine[] all = SetUp($"--api-virtual-ip {VirtualIP}", "--master", "--arbiter", "");
@@ -61,7 +61,7 @@ internal sealed class RestorePageTests : PageFixture
 
         var writer = new ConfigMapWriter(first, VirtualIP);
         second.Replacements["s3://backups/cluster"] = $"{Data}/backups";
-        string output = second.Run(ManualPage.Read("docs/operations/backups.md").Section("Restore").Commands);
+        string output = second.Run(ManualPage.Read("docs/operations/restore.md").Section("Restore").Commands);
         Assert.That(output, Does.Contain("m1 stops serving").And.Contain("the arbiter m3 rejoins"));
         Assert.That(output, Does.Contain("All nodes know").And.Not.Contain("have not rejoined"));
         writer.RequireAllKept(second);
@@ -193,14 +193,14 @@ internal sealed class RestorePageTests : PageFixture
 
     [TestCase($"--api-virtual-ip {VirtualIP}")]
     [TestCase("--load-balancer-range 10.0.0.200/29")]
-    [Follows("docs/operations/backups.md", "Try a backup")]
+    [Follows("docs/operations/restore.md", "Try a backup")]
     public void Drill_TakesNoneOfTheClustersAddresses_AndAStrangerThereIsReported(string flag)
     {
         (PageMachine real, PageMachine other) = (SetUp(flag)[0], BootForSetup());
         real.Run("keelson backup cluster.tar");
         File.Copy(real.PathOf("cluster.tar"), other.PathOf("cluster.tar"));
         Assert.That(real.Try("keelson setup --restore cluster.tar --drill").Errors, Does.Contain("without a cluster"));
-        other.Run(ManualPage.Read("docs/operations/backups.md").Section("Try a backup").Commands);
+        other.Run(ManualPage.Read("docs/operations/restore.md").Section("Try a backup").Commands);
         Assert.That(other.Run("systemctl cat keelson"), Does.Not.Contain(flag.Split(' ')[1]));
         real.Run(IsUntouched, "keelson status");
 
@@ -315,7 +315,7 @@ internal sealed class RestorePageTests : PageFixture
         old.Run("kubectl wait pod/db --for condition=Ready --timeout 100s");
         PageMachine runs = old.Run("kubectl get pod db -o jsonpath={.spec.nodeName}") == "m1\n" ? old : restored;
         string setup = runs == restored ? "keelson setup" : "keelson setup join";
-        Assert.That(runs.Try($"{setup} --hostname-override new").Errors, Does.Contain("ends the pods"));
+        Assert.That(runs.Try($"{setup} --hostname-override new").Errors, Does.Contain("stops the pods"));
         Assert.That(
             old.Try("keelson setup join --hostname-override m2 --yes").Errors,
             Does.Contain("has a machine named m2"));

@@ -10,7 +10,7 @@ namespace Keelson.Compatibility.Manual;
 [Category("Slow")]
 internal sealed class StatefulSetSampleTests : PageFixture
 {
-    private const string Page = "docs/embedding/sharing.md";
+    private const string Page = "docs/embedding/replication.md";
     private const string Section = "In Kubernetes";
 
     /// <summary>$1: the root of .NET; $2: the sample; $3: the archive. .NET loads OpenSSL by itself.</summary>

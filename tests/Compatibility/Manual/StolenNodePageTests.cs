@@ -9,7 +9,7 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the files of a stolen node can do what the manual says, and nothing after its removal.</summary>
 internal sealed partial class StolenNodePageTests : PageFixture
 {
-    private const string Page = "docs/operations/security.md";
+    private const string Page = "docs/operations/stolen-machines.md";
     private const string Section = "A stolen node";
     private const string AsNode = "kubectl --kubeconfig stolen/node.kubeconfig";
     private const string WithCertificate = "--cert stolen/node.kubeconfig.pem";

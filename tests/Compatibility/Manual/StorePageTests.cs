@@ -3,35 +3,37 @@ namespace Keelson.Compatibility.Manual;
 /// <summary>Goal: the manual's commands for the store work as they are written.</summary>
 internal sealed class StorePageTests : PageFixture
 {
-    private const string Store = "docs/store/running.md";
-    private const string Security = "docs/operations/security.md";
+    private const string QuickStart = "docs/store/quick-start.md";
+    private const string Cluster = "docs/store/cluster.md";
+    private const string Security = "docs/operations/securing-the-store.md";
     private const string Backups = "docs/operations/backups.md";
     private const string Etcd = "docs/store/compatibility.md";
     private const string Ready = "ready to serve client requests";
 
     [Test]
-    [Follows(Store, "One member")]
+    [Follows(QuickStart)]
     [Follows(Backups, "A store")]
     public void Member_IsBackedUp_AndRestored()
     {
         PageMachine machine = Boot();
-        var store = machine.Start(ManualPage.Read(Store).Section("One member").Commands.Single(), Ready);
+        var store = machine.Start(ManualPage.Read(QuickStart).Section("One member").Commands.Single(), Ready);
         machine.Run("etcdctl put kept 1");
+        machine.Follow(ManualPage.Read(QuickStart).Section("Write and read a key"));
         machine.Follow(ManualPage.Read(Backups).Section("A store"));
         machine.Interrupt(store);
 
         machine.Start("keelson store --data-dir restored", Ready);
-        Assert.That(machine.Run("etcdctl get kept -w fields"), Does.Match("\"Revision\" : 2\n(?s:.*)kept"));
+        Assert.That(machine.Run("etcdctl get kept -w fields"), Does.Match("\"Revision\" : 3\n(?s:.*)kept"));
         Assert.That(machine.Run("etcdctl put kept 2 -w fields"), Does.Match("\"Revision\" : \\d{15}"));
     }
 
     [Test]
-    [Follows(Store, "A cluster")]
+    [Follows(Cluster)]
     [Follows(Etcd)]
     public void Cluster_IsReached_ThroughBothProxies()
     {
         PageMachine[] members = [Boot(), Boot(), Boot()];
-        StartMembers(members, ManualPage.Read(Store).Section("A cluster").Commands.Single());
+        StartMembers(members, ManualPage.Read(Cluster).Section("A cluster").Commands.Single());
         foreach (string command in ManualPage.Read(Etcd).Commands)
         {
             var proxy = members[0].Start(command);

@@ -10,6 +10,7 @@ namespace Keelson.Compatibility.Manual;
 internal sealed partial class TutorialTests : PageFixture
 {
     private const string Tutorial = "docs/kubernetes/quick-start.md";
+    private const string Machines = "docs/kubernetes/machines.md";
     private const string Running = "docs/kubernetes/running.md";
     private const string Data = "/var/lib/keelson";
     private const string Upgrading = "docs/operations/upgrading.md";
@@ -86,6 +87,25 @@ internal sealed partial class TutorialTests : PageFixture
         Assert.That(machines[1].Run(Survey), Is.EqualTo(before[1]));
         // The test's archives stay, and a timeline from before the restore, if the disk had room for one.
         Assert.That(first.Run($"ls -A {Data}"), Is.AnyOf("images\n", "backups\nimages\n"));
+    }
+
+    [Test]
+    [Follows(Machines)]
+    public void Machines_OfBothRoles_JoinWithThePrintedCommand()
+    {
+        PageMachine first = BootForSetup();
+        first.Run("keelson setup");
+
+        foreach ((string heading, string result) in
+            new[] { ("Add a worker node", "The node m2 is ready"), ("Add a master", "The master m3 is ready") })
+        {
+            ManualPage section = ManualPage.Read(Machines).Section(heading);
+            string[] commands = [.. section.Commands];
+            PageMachine machine = BootForSetup();
+            machine.Replacements[commands[1]] = first.Run(commands[0]).Trim();
+            Assert.That(machine.Run(commands[1]), Does.Contain(result));
+            Assert.That(section.Text, Does.Contain(result));
+        }
     }
 
     [Test]

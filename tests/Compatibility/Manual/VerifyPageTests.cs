@@ -4,6 +4,7 @@ namespace Keelson.Compatibility.Manual;
 internal sealed class VerifyPageTests : PageFixture
 {
     private const string Page = "docs/store/verify.md";
+    private const string Securing = "docs/operations/securing-the-store.md";
 
     private const string StartEtcd = """
         issue server IP:10.0.0.1,IP:10.0.0.2,IP:10.0.0.3; issue client DNS:client; issue root DNS:root
@@ -46,7 +47,7 @@ internal sealed class VerifyPageTests : PageFixture
         PageMachine machine = BootWithTool();
         machine.Profile =
             ["ctl() { etcdctl --endpoints 10.0.0.1:2379 --cacert ca.crt --cert root.crt --key root.key \"$@\"; }"];
-        IEnumerable<string> authority = ManualPage.Read("docs/operations/security.md").Section("TLS").Commands
+        IEnumerable<string> authority = ManualPage.Read(Securing).Section("TLS").Commands
             .TakeWhile(static line => !line.StartsWith("issue ", StringComparison.Ordinal));
         machine.Run([.. authority, StartEtcd]);
         string before = machine.Run(State);

@@ -18,7 +18,7 @@ public sealed class SampleTests : IDisposable
     {
         using var sample = KeelsonProcess.StartSample("LiveSettings", _directory);
         string printed = (await sample.WaitForEndAsync()).Output;
-        Assert.That(printed, Is.EqualTo("It begins with ahoy\nIt goes on with good day\n"));
+        Assert.That(printed, Is.EqualTo("It begins with ahoy\nIt continues with good day\n"));
     }
 
     [Test]

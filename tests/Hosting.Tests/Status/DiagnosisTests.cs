@@ -81,7 +81,7 @@ internal sealed class DiagnosisTests
     [Test]
     public void Service_ThatHasFailed_ShowsItsLastError() => Assert.That(
         MachineDiagnosis.Of(Well with { Process = null, Servers = [], LastError = "config.yaml: line 3" })[0].Text,
-        Does.EndWith("does not run, and has ended with: config.yaml: line 3"));
+        Does.EndWith("does not run, and has exited with: config.yaml: line 3"));
 
     [Test]
     public void Volume_ThatHasVanished_IsAFault_WithMachineAndClaim()

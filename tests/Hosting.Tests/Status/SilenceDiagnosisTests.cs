@@ -16,7 +16,7 @@ internal sealed class SilenceDiagnosisTests
     [Test]
     public void LastError_ReplacesTheRefusedPort() => Assert.That(
         Diagnose(Refusal, Silent(static node => node with { LastError = "no such flag" })),
-        Is.EqualTo(["Keelson has ended on n1 with: no such flag"]));
+        Is.EqualTo(["Keelson has exited on n1 with: no such flag"]));
 
     [Test]
     public void LastError_OfAMachineThatResponds_IsNoProblem()

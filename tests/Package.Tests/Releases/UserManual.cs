@@ -89,7 +89,7 @@ internal static partial class UserManual
 
     [GeneratedRegex(
         @"^(?:CHANGELOG|CONTRIBUTING|bench/|jepsen-like/"
-        + @"|docs/(?:ARCHITECTURE|decisions/|extending|formats/|kinds|members|raft|tests))")]
+        + @"|docs/(?:ARCHITECTURE|decisions/|extending|formats/|internals/|kinds|members|raft|tests))")]
     private static partial Regex ForDevelopers();
 
     [GeneratedRegex(

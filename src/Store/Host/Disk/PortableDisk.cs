@@ -6,7 +6,7 @@ namespace Keelson.Store.Host.Disk;
 
 /// <summary>
 /// A directory on Windows or macOS, with the same files as on Linux. It is locked while it is open.
-/// docs/embedding/platforms.md has each system's rules and their sources.
+/// docs/internals/libraries.md has each system's rules and their sources.
 /// </summary>
 internal sealed class PortableDisk : IOwnedDisk
 {

@@ -116,5 +116,5 @@ internal sealed class ProgramConnection(LocalChannel channel, string directory) 
     }
 
     private IOException Ended(IOException cause) =>
-        new($"the program has closed its store in {directory}, or has ended", cause);
+        new($"the program has closed its store in {directory}, or has exited", cause);
 }
