@@ -14,7 +14,7 @@ internal sealed class PaceFlags
             .AcceptingDuration(IsUpToADay, UpToADay);
 
     private readonly Option<string> _watch =
-        Define.Text("--watch", "1h", "How long after the last machine a failure still takes all back.")
+        Define.Text("--watch", "1h", "How long after the last machine a failure still rolls all back.")
             .AcceptingDuration(IsUpToADay, UpToADay);
 
     private readonly Option<string?> _first =
