@@ -23,6 +23,16 @@ internal abstract class HostFixture : IDisposable
     protected Task<ControlPlaneHost> StartAsync(ControlPlaneOptions options) =>
         MasterAdministration.StartMasterAsync(options, new HostContext(Clock));
 
+    /// <summary>Returns when pods can be created.</summary>
+    protected async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)
+    {
+        ControlPlaneHost host = await StartAsync(options);
+        await AdvanceUntilAsync(TimeSpan.FromMilliseconds(100), async () =>
+            await host.Admin.FindAsync<ServiceAccount>("default", "default") is not null
+            && await host.Admin.FindAsync<ServiceAccount>("kube-system", "default") is not null);
+        return host;
+    }
+
     protected Task AdvanceUntilAsync(TimeSpan step, Func<bool> isDone) =>
         AdvanceUntilAsync(step, () => Task.FromResult(isDone()));
 

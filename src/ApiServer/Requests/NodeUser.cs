@@ -4,6 +4,10 @@ namespace Keelson.ApiServer.Requests;
 internal static class NodeUser
 {
     public const string Group = "system:nodes";
+
+    /// <summary>The simulated nodes inside a master. No signer gives a node's certificate a second group.</summary>
+    public const string SimulatedGroup = "keelson:simulated-nodes";
+
     private const string Prefix = "system:node:";
 
     /// <summary>

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Keelson.ApiServer;
+using Keelson.ApiServer.Requests;
 using Keelson.Base.Tasks;
 using Keelson.Client;
 using Keelson.Client.Caches;
@@ -243,8 +244,8 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
             string name = $"simulated-{index}";
             await retries.RunAsync(name, async () =>
             {
-                var machine =
-                    new SimulatedMachine(SimulatedNode.Configure(index, ClientOfNode(name), pods, Time, _nodeLogger));
+                ApiClient client = ClientOfNode(name, NodeUser.SimulatedGroup);
+                var machine = new SimulatedMachine(SimulatedNode.Configure(index, client, pods, Time, _nodeLogger));
                 NodeAgentHost node = await machine.StartAsync();
                 _nodes.Add(machine);
                 _server.AddNode(name, () => SimulatedNode.SummaryOf(node));
@@ -253,6 +254,6 @@ internal sealed class ControlPlaneComponents : IAsyncDisposable
         }
     }
 
-    private ApiClient ClientOfNode(string name) =>
-        ClientOf($"system:node:{name}", "system:nodes").WithFieldManager(ComponentClients.NodeAgent);
+    private ApiClient ClientOfNode(string name, params string[] groups) =>
+        ClientOf($"system:node:{name}", [NodeUser.Group, .. groups]).WithFieldManager(ComponentClients.NodeAgent);
 }

@@ -20,4 +20,18 @@ internal sealed class PodRangeGuardTests : HostFixture
             () => client.CreateAsync(node),
             isAllowed ? Throws.Nothing : Throws.TypeOf<ApiException>().With.Message.Contains("choose its podCIDR"));
     }
+
+    [Test]
+    public async Task SimulatedNode_WhichHasNoRange_StillRunsPods()
+    {
+        await using ControlPlaneHost plane = await StartWithAccountsAsync(
+            Options with { Cluster = new ClusterSettings([new(FlagNames.PodNetwork, "vxlan")]), SimulatedNodes = 1 });
+        var client = ApiClient.FromKubeconfig(plane.Server.KubeconfigPath);
+
+        await client.CreateAsync(new Pod { Metadata = new() { Namespace = "default", Name = "web" }, Spec = WebPod() });
+
+        await AdvanceUntilAsync(
+            TimeSpan.FromMilliseconds(100),
+            async () => (await client.GetAsync<Pod>("default", "web")).Status.PodIP.Length > 0);
+    }
 }

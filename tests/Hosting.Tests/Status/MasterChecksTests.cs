@@ -159,15 +159,6 @@ internal sealed class MasterChecksTests : HostFixture
             Is.EqualTo(["port Port", "typo Match", "web Replicas"]));
     }
 
-    private async Task<ControlPlaneHost> StartWithAccountsAsync(ControlPlaneOptions options)
-    {
-        ControlPlaneHost host = await StartAsync(options);
-        await AdvanceUntilAsync(Step, async () =>
-            await host.Admin.FindAsync<ServiceAccount>("default", "default") is not null
-            && await host.Admin.FindAsync<ServiceAccount>("kube-system", "default") is not null);
-        return host;
-    }
-
     private async Task<CheckResult[]> CheckAsync(ControlPlaneHost host)
     {
         var checks = new MasterChecks(host.Admin, "m1", _patience);

@@ -147,7 +147,8 @@ internal sealed class NodeRestriction(ObjectStorage storage) : IAdmissionPlugin
 
     private async ValueTask<StatusError?> CheckAddressesAsync(string node, string[] addresses, AdmissionRequest request)
     {
-        if (!GuardsPodRanges && OwnNode is null)
+        // A simulated node has no range. Its label is no proof, because any node could set that.
+        if ((!GuardsPodRanges && OwnNode is null) || request.Write.User.IsMember(NodeUser.SimulatedGroup))
         {
             return null;
         }
