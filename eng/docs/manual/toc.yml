@@ -2,6 +2,8 @@
   href: ../../../README.md
 - name: All pages
   href: ../../../docs/README.md
+- name: Glossary
+  href: ../../../docs/glossary.md
 - name: Embed the store
   items:
   - name: Quick start
