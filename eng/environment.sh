@@ -25,6 +25,15 @@ require_sdk() {
     export DOTNET_ROOT=${DOTNET_ROOT:-$(dirname "$(readlink -f "$(command -v dotnet)")")}
 }
 
+# Installs the npm packages of a folder as its lock file pins them, unless they are there. $1: the folder, $2: for what
+install_npm_packages() {
+    command -v npm >/dev/null || fail "$2 needs Node.js 26 with npm: see https://nodejs.org/en/download"
+    if ! cmp -s "$1/package-lock.json" "$1/node_modules/.installed"; then
+        (cd "$1" && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
+        cp "$1/package-lock.json" "$1/node_modules/.installed"
+    fi
+}
+
 # Runs a command that is silent for long, and says how far it is: each project that is compiled, and every
 # PROGRESS_SECONDS (15) that it still works.
 with_progress() {

@@ -1,16 +1,13 @@
 #!/usr/bin/env bash
 # Checks the dashboard's page: its types, its lint and format rules, and that its copy of Preact is the pinned release.
+# The scripts of the manual's site get the same checks.
 # usage: eng/page.sh [--write | --install]     --write: formats the page, and copies Preact; --install: only the tools
 source "$(dirname "$0")/environment.sh"
 
 page=src/Dashboard/Page
 tools=$PWD/eng/page/node_modules
 
-if ! cmp -s eng/page/package-lock.json "$tools/.installed"; then
-    command -v npm >/dev/null || fail "checking the dashboard's page needs Node.js 26 with npm: see https://nodejs.org/en/download"
-    (cd eng/page && npm ci --ignore-scripts --no-audit --no-fund >/dev/null)
-    cp eng/page/package-lock.json "$tools/.installed"
-fi
+install_npm_packages eng/page "checking the dashboard's page"
 [ "${1:-}" != --install ] || exit 0
 
 # The map of the sources is not shipped.
@@ -23,3 +20,7 @@ fi
 preact | cmp -s - "$page/vendor/preact.js" || fail "$page/vendor/preact.js is not the pinned release: run make format"
 (cd "$page" && "$tools/.bin/biome" check --error-on-warnings "$@")
 "$tools/.bin/tsc" --project eng/page
+
+install_npm_packages eng/docs/search "checking the site's search"
+(cd eng/docs && "$tools/.bin/biome" check --error-on-warnings "$@")
+"$tools/.bin/tsc" --project eng/docs/search

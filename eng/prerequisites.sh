@@ -29,7 +29,7 @@ starts_peers() { has_part system || has_part long || has_part slow || has_part n
 
 find_missing() {
     find_missing_for_kernel
-    if has_part lint || starts_peers; then
+    if has_part lint || has_part packages || starts_peers; then
         need npm npm
     fi
     if has_part slow || has_part native || has_part packages; then

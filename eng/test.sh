@@ -47,7 +47,7 @@ part_basic() {
 # The analyzers have run with the build.
 part_lint() {
     check "the check of the formatting (make format mends it)" with_progress format_whitespace --verify-no-changes
-    check "the check of the dashboard's page" eng/page.sh
+    check "the check of the dashboard's page and the site's search" eng/page.sh
 }
 
 # $1: which tests, then the suites. Three suites of any kind would leave a third of two processors idle. Four of any
