@@ -8,6 +8,7 @@
 #   eng/peers.sh --paths   prints PATH and PYTHONPATH lines to copy
 #   eng/peers.sh --wine    only Wine of Debian 13
 #   eng/peers.sh --arm64   only QEMU's emulator of processes, and the libraries of arm64, of Debian 13
+#   eng/peers.sh --deployers      only OpenTofu, helmfile, Helm and Ansible of conda-forge
 #   eng/peers.sh --etcd-servers   only etcd of Debian 12 and 14, for benchmarks
 #
 # Packages come through apt from the sources that this system already uses; only the suite is another one, read into
@@ -185,6 +186,18 @@ fetch_forge_programs() {
         traefik=3.7.1 seaweedfs=4.18 > /dev/null || die "micromamba cannot fetch traefik and seaweedfs"
 }
 
+# They take 1.3 GB, so only the part native fetches them. The environment holds its own path and cannot be moved into
+# place, so a file marks it as complete.
+fetch_deployers() {
+    [ ! -f "$peers/deployers/complete-1" ] && command -v micromamba > /dev/null || return 0
+    rm -rf "$peers/deployers"
+    micromamba create --quiet --yes --prefix "$peers/deployers" --override-channels --channel conda-forge \
+        opentofu=1.11.5 terraform-provider-kubernetes=3.1.0 helmfile=1.5.2 kubernetes-helm=4.2.0 \
+        ansible=13.4.0 python=3.14 python-kubernetes=35.0.0 > /dev/null \
+        || die "micromamba cannot fetch OpenTofu, helmfile and Ansible"
+    : > "$peers/deployers/complete-1"
+}
+
 # Debian 12's Wine 8 keeps a stale handler when .NET 10 has caught a rethrown exception, and the thread dies at a later
 # one. This Wine needs the C library of its own release, so its two programs are pointed at that.
 fetch_wine() {
@@ -247,6 +260,10 @@ if [ "${1:-}" = --wine ]; then
 fi
 if [ "${1:-}" = --arm64 ]; then
     fetch_once "$peers/arm64" fetch_arm64
+    exit 0
+fi
+if [ "${1:-}" = --deployers ]; then
+    fetch_deployers
     exit 0
 fi
 if [ "${1:-}" = --etcd-servers ]; then

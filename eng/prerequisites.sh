@@ -100,6 +100,10 @@ provide_prerequisites() {
         say "fetching QEMU and the libraries of arm64 into .peers"
         with_progress eng/peers.sh --arm64
     fi
+    if has_part native && is_debian_x64; then
+        say "fetching OpenTofu, helmfile and Ansible into .peers"
+        with_progress eng/peers.sh --deployers
+    fi
     fetch_for_kernel
     starts_peers || return 0
     is_root || warn "without root, the tests with containers, networks and mounts are skipped"

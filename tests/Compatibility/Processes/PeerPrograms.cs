@@ -27,17 +27,13 @@ internal static class PeerPrograms
     public static string? NewerKubectl =>
         File.Exists(Path.Combine(Root, ".peers/bin/kubectl-1.33")) ? "kubectl-1.33" : null;
 
-    /// <summary>Without micromamba, which fetches it, the test is ignored.</summary>
-    public static string FromCondaForge(string name)
-    {
-        string path = Path.Combine(Root, ".peers/forge/bin", name);
-        if (!File.Exists(path))
-        {
-            Assert.Ignore("eng/peers.sh needs micromamba for the programs of conda-forge");
-        }
+    /// <summary>The folder that has the Kubernetes provider.</summary>
+    public static string OpenTofuProviders => RequireFromCondaForge("deployers/plugins");
 
-        return path;
-    }
+    public static string FromCondaForge(string name) => RequireFromCondaForge($"forge/bin/{name}");
+
+    /// <summary>A program that <c>eng/peers.sh --deployers</c> fetches.</summary>
+    public static string Deployer(string name) => RequireFromCondaForge($"deployers/bin/{name}");
 
     public static string Kubectl(string name) => Require($"bin/{name}");
 
@@ -98,6 +94,18 @@ internal static class PeerPrograms
 
             Assert.Fail($"real peers are missing ({name} is not in .peers): run eng/peers.sh, "
                 + $"or set {WithoutPeers}=1 to ignore the tests that need them");
+        }
+
+        return path;
+    }
+
+    /// <summary>A path below .peers. Without micromamba, which fetches it, the test is ignored.</summary>
+    private static string RequireFromCondaForge(string name)
+    {
+        string path = Path.Combine(Root, ".peers", name);
+        if (!Path.Exists(path))
+        {
+            Assert.Ignore("eng/peers.sh needs micromamba for the programs of conda-forge");
         }
 
         return path;

@@ -1,0 +1,3 @@
+apiVersion: v2
+name: harbour
+version: 1.0.0
