@@ -166,6 +166,8 @@
     href: ../../../docs/operations/connections.md
   - name: Benchmarks
     href: ../../../docs/operations/benchmarks.md
+  - name: Results of other projects' test suites and tools
+    href: ../../../docs/other-projects.md
 - name: Secure a store or a cluster
   items:
   - name: Security overview
