@@ -116,7 +116,7 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
     /// <summary>A program that the guard may bring back keeps the version from rising, as a master does.</summary>
     private string[] ListFormerPrograms() =>
         options.Upgrades.Exclusion is null && UpgradeFolder.ReadState() is { IsGuarded: true }
-            ? ["the program from before the upgrade, until its watch ends"]
+            ? ["the program from before the upgrade, until the watch period ends"]
             : [];
 
     private IEnumerable<Task> StartBackups(IKeyValueStore store, CancellationToken stop)

@@ -86,7 +86,7 @@ internal static class ConfigCommand
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
         var command = new Command(name, description) { words, directory, agrees };
         pace.AddTo(command);
-        Option<bool> cancels = Define.Switch("--cancel", "Stop the change, and roll back the machines that have it.");
+        Option<bool> cancels = Define.Switch("--cancel", "Stop the change, and roll back the changed machines.");
         if (sets)
         {
             command.Add(cancels);

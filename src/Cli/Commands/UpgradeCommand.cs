@@ -21,7 +21,7 @@ internal static class UpgradeCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var pace = new PaceFlags();
-        Option<bool> cancels = Define.Switch("--cancel", "Stop the upgrade, and roll back the machines that have it.");
+        Option<bool> cancels = Define.Switch("--cancel", "Stop the upgrade, and roll back the upgraded machines.");
         Option<bool> returns = Define.Switch("--rollback", "Return all machines to their previous program.");
         Option<bool> agrees = Define.Switch(Confirmation.Flag, "Agree to the plan without being asked.");
         var checks = new Option<bool>(UpgradePreparation.CheckFlag) { Hidden = true };

@@ -280,7 +280,7 @@ internal sealed class MachineSetup(UnitPlan plan, FormerMachine former, SharedFl
         {
             await Console.Out.WriteLineAsync($"""
 
-                To use the cluster here, or from wherever you copy the output of `keelson kubeconfig`:
+                To use kubectl on this machine (for another computer, copy the output of `keelson kubeconfig`):
                   export KUBECONFIG={Path.Combine(_directory, "admin.kubeconfig")}
                   kubectl get nodes
                 """);

@@ -76,7 +76,7 @@ internal sealed partial class TutorialTests : PageFixture
 
         RequireVirtualIPToMove(first, machines[1]);
         machines[2].PullPlug();
-        Follow(first, page, "Lose one");
+        Follow(first, page, "Switch a master off");
         Follow(first, page, "Restore");
         Assert.That(first.Try("keelson status").Output, Does.Match(@"\nm2 +master .* counts "));
 
@@ -180,13 +180,13 @@ internal sealed partial class TutorialTests : PageFixture
 
     /// <summary>The machine is left as 0.3.0 leaves it: a copied program, and no record of its runtime.</summary>
     [Test]
-    [Follows(Upgrading, "To the package")]
+    [Follows(Upgrading, "Switch to the Debian package")]
     public void EarlierMachine_MovesToThePackage_WithItsRuntimePodsAndFlags()
     {
         const string Earlier = "/var/lib/earlier cluster";
         const string Containers = "ctr -n k8s.io tasks ls | grep RUNNING | sort";
         PageMachine machine = Boot(runsPods: true);
-        string[] commands = [.. ManualPage.Read(Upgrading).Section("To the package").Commands];
+        string[] commands = [.. ManualPage.Read(Upgrading).Section("Switch to the Debian package").Commands];
         machine.Profile = [$"export KUBECONFIG='{Earlier}/admin.kubeconfig'"];
         machine.Write("config.toml", """
             version = 2
