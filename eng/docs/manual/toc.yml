@@ -44,6 +44,8 @@
     href: ../../../docs/embedding/moving.md
   - name: Windows and macOS
     href: ../../../docs/embedding/platforms.md
+  - name: Frequently asked questions
+    href: ../../../docs/embedding/faq.md
   - name: Reference
     href: ../../../docs/embedding/reference.md
   - name: Samples
@@ -52,6 +54,8 @@
   items:
   - name: Quick start
     href: ../../../docs/store/quick-start.md
+  - name: Use etcdctl and curl
+    href: ../../../docs/store/clients.md
   - name: Run a cluster
     href: ../../../docs/store/cluster.md
   - name: Add, remove and replace members
@@ -68,6 +72,8 @@
     href: ../../../docs/store/verify.md
   - name: etcd compatibility
     href: ../../../docs/store/compatibility.md
+  - name: Frequently asked questions
+    href: ../../../docs/store/faq.md
   - name: Reference
     href: ../../../docs/store/reference.md
 - name: Run Kubernetes
@@ -130,6 +136,8 @@
     href: ../../../docs/kubernetes/versions.md
   - name: History reference
     href: ../../../docs/kubernetes/history-reference.md
+  - name: Frequently asked questions
+    href: ../../../docs/kubernetes/faq.md
   - name: Commands, ports, files and limits
     href: ../../../docs/kubernetes/reference.md
 - name: Write operators
