@@ -1,6 +1,6 @@
 // Ranks the site's pages for a search. A page scores as a whole and by its best section, to which the result links.
 import MiniSearch from 'minisearch';
-import { pairs, stems, synonyms, terms } from './words.js';
+import { pairs, stems, synonyms, terms, wholeNames } from './words.js';
 
 /**
  * @typedef {object} Section
@@ -19,6 +19,7 @@ const sectionBoosts = { title: 0.7, heading: 1.6, links: 0.5, text: 1 };
 const synonymWeight = 0.7;
 const pairWeight = 0.5;
 const wholePageWeight = 1.2;
+const fullHeadingWeight = 1.5;
 const hitsMax = 50;
 const summaryLengthMax = 300;
 
@@ -27,6 +28,7 @@ const pageWeights = [
   [/^api\//, 0.25],
   [/^CHANGELOG/, 0.4],
   [/^(CONTRIBUTING|src\/|docs\/(internals\/|(ARCHITECTURE|extending|kinds|members|raft|tests)\.))/, 0.5],
+  [/^docs\/(glossary|operations\/benchmarks)\./, 0.8],
   [/^(index|libraries|docs\/README)\./, 0.5],
 ];
 
@@ -107,6 +109,16 @@ function hit(page, section) {
     : { href: page.href, title: page.title, summary };
 }
 
+/**
+ * Whether the heading has all words of a search. One word alone says too little.
+ * @param {string[]} words
+ * @param {Section} section
+ */
+function isAskedBy(words, section) {
+  const heading = stems(section.heading);
+  return words.length > 1 && words.every((word) => heading.includes(word));
+}
+
 /** Pages that share their statistics of words. */
 class Shelf {
   #pages;
@@ -141,13 +153,20 @@ class Shelf {
     return this.#pageScorer.correct(word);
   }
 
+  /** @param {string} term */
+  has(term) {
+    return this.#sectionScorer.score([term]).size > 0;
+  }
+
   /** @param {string[]} words */
   rank(words) {
     /** @type {Map<number, { section: Section, score: number }>} */
     const best = new Map();
-    for (const [id, score] of this.#sectionScorer.score(words)) {
+    for (const [id, plain] of this.#sectionScorer.score(words)) {
       const found = this.#sections[id];
-      if (found && score > (best.get(found.at)?.score ?? 0)) best.set(found.at, { section: found.section, score });
+      if (!found) continue;
+      const score = plain * (isAskedBy(words, found.section) ? fullHeadingWeight : 1);
+      if (score > (best.get(found.at)?.score ?? 0)) best.set(found.at, { section: found.section, score });
     }
     const whole = this.#pageScorer.score(words);
     return this.#pages.flatMap((page, at) => {
@@ -191,7 +210,11 @@ export function createSearch(pages) {
 
   return (query) => {
     const words = stems(query);
-    const ranked = [...manual.rank(words.map((word) => manual.correct(word))), ...reference.rank(words)];
+    // A name such as "ReadWriteMany" is not a search for its parts, if the manual has the name.
+    const [whole] = wholeNames(query);
+    const isName = whole !== undefined && !/\s/.test(query.trim()) && manual.has(whole);
+    const sought = isName ? [whole] : words.map((word) => manual.correct(word));
+    const ranked = [...manual.rank(sought), ...reference.rank(words)];
     const hits = ranked.sort((a, b) => b.score - a.score).map((result) => result.hit);
 
     const key = `.${query

@@ -65,6 +65,10 @@ const synonymGroups = [
   'dotnet csharp',
   'crd custom-resource',
   'pvc persistent-volume',
+  'postgres postgresql',
+  'disk drive',
+  'size large big',
+  'slow latency',
 ];
 
 /** The parts of a name such as `IPv6`, `PutAsync` or `CSIDriver`. */
@@ -106,8 +110,17 @@ export function pairs(words) {
  */
 export function terms(text) {
   const words = stems(text);
-  const names = split(text).filter((word) => humps.test(word));
-  return [...words, ...pairs(words), ...names.map((name) => stem(name.toLowerCase()))];
+  return [...words, ...pairs(words), ...wholeNames(text)];
+}
+
+/**
+ * The names in a text that consist of several words, each as one term.
+ * @param {string} text
+ */
+export function wholeNames(text) {
+  return split(text)
+    .filter((word) => humps.test(word))
+    .map((name) => stem(name.toLowerCase()));
 }
 
 const groups = synonymGroups.map((group) => group.split(' ').map((word) => stems(word).join('')));
