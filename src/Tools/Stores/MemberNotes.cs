@@ -50,7 +50,7 @@ internal static class MemberNotes
             "At its next start, the member sets its data aside and joins "
             + (peerUrl is null ? "its cluster anew" : $"the cluster at {peerUrl}")
             + $". Writes that the cluster may lack are kept in {Path.Combine(store, LostWrites.NoteName)}-*.\n"
-            + $"To take that back before then, delete {Path.Combine(store, RejoinRequest.FileName)}");
+            + $"To cancel the rejoin before that start, delete {Path.Combine(store, RejoinRequest.FileName)}");
         return ExitCode.Success;
     }
 
