@@ -16,7 +16,6 @@ using Keelson.NodeAgent.Network.WireGuard;
 using Keelson.Objects;
 using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
-using Keelson.Objects.MetaV1;
 
 namespace Keelson.Machines.Status;
 

@@ -11,8 +11,8 @@ public sealed class UniqueIndexException : InvalidOperationException
     /// <param name="indexName">The name of the index.</param>
     /// <param name="existing">The key of the other item, without the collection's prefix.</param>
     public UniqueIndexException(string indexName, Bytes existing)
-        : base($"expected a new key for the unique index \"{indexName}\", found that \"{existing}\" has it: nothing "
-            + "was changed")
+        : base($"expected a new key for the unique index \"{indexName}\", found that \"{existing}\" has it, so "
+            + "this write was refused")
     {
         (IndexName, Existing) = (indexName, existing);
     }
