@@ -1,7 +1,6 @@
 using System.Text;
 using Keelson.Client;
 using Keelson.Etcd;
-using Keelson.Hosting.ControlPlane;
 using Keelson.Hosting.Flags;
 using Keelson.Machines.Checks;
 using Keelson.NodeAgent.Checks;
