@@ -23,6 +23,12 @@ internal sealed class AutonomyScenario(ClusterUser user, Verdict verdict, IReadO
     /// <summary>Longer than the grace of a silent node, a change of the leader, and the toleration.</summary>
     private static readonly TimeSpan LongOutage = TimeSpan.FromMinutes(5);
 
+    /// <summary>
+    /// How long the last outage outlasts the faults. Each leader grants a silent node the whole grace again, and while
+    /// programs are being killed, every leader may die before that has passed.
+    /// </summary>
+    private static readonly TimeSpan CalmTime = TimeSpan.FromMinutes(3);
+
     private readonly HashSet<string> _evictedFrom = new(StringComparer.Ordinal);
     private readonly HashSet<string> _served = new(StringComparer.Ordinal);
     private string? _givenUp;
@@ -43,10 +49,10 @@ internal sealed class AutonomyScenario(ClusterUser user, Verdict verdict, IReadO
         }
 
         await Task.WhenAll(nodes.Skip(1).Select(CutAgainAndAgainAsync));
-        // This comes alone, because the controllers evict nothing while every node is silent.
-        nodes[0].Pause(LongOutage);
-        await Task.Delay(LongOutage, user.Time);
         await GiveUpAsync(1 + user.Random.Below(nodes.Count - 1));
+        // This comes alone, because the controllers evict nothing while every node is silent.
+        nodes[0].Pause(LongOutage + CalmTime);
+        await Task.Delay(LongOutage, user.Time);
     }
 
     public void Observe(ObjectChange change)

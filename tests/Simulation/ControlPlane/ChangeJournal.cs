@@ -1,11 +1,12 @@
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
+using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Simulation.World;
 
 namespace Keelson.Simulation.ControlPlane;
 
-/// <summary>The latest changes to pods and their owners, for diagnosing a failed run.</summary>
+/// <summary>The latest changes to pods, their owners, nodes and leaders, for diagnosing a failed run.</summary>
 internal sealed class ChangeJournal(TimeProvider time)
 {
     private const int LinesMax = 200;
@@ -48,6 +49,9 @@ internal sealed class ChangeJournal(TimeProvider time)
     {
         { Before: not null, IsDelete: true } => "deleted",
         { After: Pod pod } => Describe(pod),
+        { Before: Node before, After: Node node } when Describe(before) != Describe(node) => Describe(node),
+        { Before: Lease before, After: Lease lease } when before.Spec.HolderIdentity != lease.Spec.HolderIdentity =>
+            $"held by {lease.Spec.HolderIdentity}",
         { After: ReplicaSet set } => Describe(set),
         { After: Job job } => Describe(job),
         { After: PersistentVolume volume } => $"{volume.Status.Phase}, for \"{volume.Spec.ClaimRef?.Name}\"",
@@ -60,6 +64,10 @@ internal sealed class ChangeJournal(TimeProvider time)
     private static string Describe(Pod pod) =>
         $"{pod.Spec.Containers![0].Image} {pod.Status.Phase}, on \"{pod.Spec.NodeName}\""
         + (pod.Metadata.DeletionTimestamp is null ? "" : ", ends");
+
+    private static string Describe(Node node) =>
+        $"ready: {node.Status.Conditions?.Find(static condition => condition.Type == "Ready")?.Status}; "
+        + string.Join(' ', node.Spec.Taints?.Select(static taint => $"{taint.Key}:{taint.Effect}") ?? []);
 
     private static string Describe(Job job) =>
         $"wants {job.Spec.Completions}, {job.Spec.Parallelism} at a time: {job.Status.Active} active, "

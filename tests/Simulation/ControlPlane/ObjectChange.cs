@@ -4,9 +4,11 @@ using Keelson.Objects;
 using Keelson.Objects.AppsV1;
 using Keelson.Objects.BatchV1;
 using Keelson.Objects.CertificatesV1;
+using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
+
 using StoredValue = Keelson.Etcd.StoredValue;
 using WatchEvent = Keelson.Etcd.WatchEvent;
 
@@ -24,6 +26,7 @@ internal sealed record ObjectChange(string Key, KubernetesObject? Before, Kubern
         ["deployments"] = new(Deployment.Definition),
         ["endpointslices"] = new(EndpointSlice.Definition),
         ["jobs"] = new(Job.Definition),
+        ["leases"] = new(Lease.Definition),
         ["minions"] = new(Node.Definition),
         ["persistentvolumeclaims"] = new(PersistentVolumeClaim.Definition),
         ["persistentvolumes"] = new(PersistentVolume.Definition),
