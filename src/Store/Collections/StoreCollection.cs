@@ -56,16 +56,6 @@ public sealed partial class StoreCollection<T>
 
     internal Bytes Prefix { get; }
 
-    /// <summary>The store, for a write that is not part of a transaction.</summary>
-    private IKeelsonStore DirectStore
-    {
-        get
-        {
-            TransactionCallback.NoteWrite(Store, Prefix);
-            return Store;
-        }
-    }
-
     /// <summary>Null until any collection of the prefix declares something.</summary>
     private PrefixDeclarations? Declarations => _own ??= _declarations.Find(Prefix);
 
@@ -144,7 +134,7 @@ public sealed partial class StoreCollection<T>
     public ValueTask<PutResult> PutAsync(
         Bytes key, T value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
         WritesBlindly
-            ? DirectStore.PutAsync(KeyOf(key), ValueOf(value), options, cancellationToken)
+            ? BeginDirectWrite().PutAsync(KeyOf(key), ValueOf(value), options, cancellationToken)
             : PutAnyAsync(key, value, options, cancellationToken);
 
     /// <summary>Sets a value only if the key does not exist.</summary>
@@ -222,7 +212,7 @@ public sealed partial class StoreCollection<T>
             return next is null ? Deleting(before) : new(Replace(before, Serialize(next)), before?.Lease ?? default);
         }
 
-        await ItemWriter.QueueAsync(DirectStore, WriteOf(KeyOf(key), Decide), cancellationToken);
+        await ItemWriter.QueueAsync(BeginDirectWrite(), WriteOf(KeyOf(key), Decide), cancellationToken);
         return next;
     }
 
@@ -238,7 +228,8 @@ public sealed partial class StoreCollection<T>
         {
             if (!WritesBlindly)
             {
-                return (await ItemWriter.QueueAsync(DirectStore, WriteOf(full, Deleting), cancellationToken)).IsWritten;
+                ItemWrite write = WriteOf(full, Deleting);
+                return (await ItemWriter.QueueAsync(BeginDirectWrite(), write, cancellationToken)).IsWritten;
             }
         }
         catch (StoreException refusal) when (refusal.Error == StoreError.NoSpace)
@@ -247,7 +238,7 @@ public sealed partial class StoreCollection<T>
             Deleting(await Store.GetAsync(full, cancellationToken));
         }
 
-        return (await DirectStore.DeleteAsync(KeyRange.Single(full), cancellationToken)).Deleted > 0;
+        return (await BeginDirectWrite().DeleteAsync(KeyRange.Single(full), cancellationToken)).Deleted > 0;
     }
 
     /// <summary>Deletes an item only if nobody has changed it since it was read.</summary>
@@ -261,7 +252,7 @@ public sealed partial class StoreCollection<T>
         CallerContext.Leave();
         ItemWrite write =
             WriteOf(KeyOf(key), before => before?.ModRevision == expectedRevision ? Deleting(before) : null);
-        return (await ItemWriter.QueueAsync(DirectStore, write, cancellationToken)).IsWritten;
+        return (await ItemWriter.QueueAsync(BeginDirectWrite(), write, cancellationToken)).IsWritten;
     }
 
     /// <summary>
@@ -353,15 +344,22 @@ public sealed partial class StoreCollection<T>
     internal ItemWrite WriteOf(Bytes key, Func<KeyValue?, ItemStep?> decide) =>
         new(Prefix, key, Indexes, typeof(T), _gate, decide);
 
+    /// <summary>Call it for each write that is not part of a transaction.</summary>
+    private IKeelsonStore BeginDirectWrite()
+    {
+        TransactionCallback.Find(Store)?.NoteWrites(Prefix);
+        return Store;
+    }
+
     /// <summary>No transaction has so many conditions that they are nested: etcd logs the conflicts of those.</summary>
     private Task<long> WriteAllAsync(
         IAsyncEnumerable<(Bytes, int, ItemWrite)> writes, IProgress<long>? progress, CancellationToken cancellation)
     {
         const int OfAllItems = 5;
-        TransactionCallback.NoteWrite(Store, Prefix);
+        IKeelsonStore store = BeginDirectWrite();
         int ofEach = Indexes is { } set ? 2 + set.Declared.Count(static index => index.IsUnique) : 1;
-        Task WriteAsync(List<ItemWrite> batch) => new ItemWriter(Store, [.. batch]).WriteAsync(cancellation).AsTask();
-        int together = Store is KeyValueStore { IsReplicated: false }
+        Task WriteAsync(List<ItemWrite> batch) => new ItemWriter(store, [.. batch]).WriteAsync(cancellation).AsTask();
+        int together = store is KeyValueStore { IsReplicated: false }
             ? GuardedWrites.EmbeddedItemsMax
             : (GuardedWrite.FlatMax - OfAllItems) / ofEach;
         return new WriteBatches<ItemWrite>(together, WriteAsync, progress).RunAsync(writes, cancellation);
@@ -386,7 +384,7 @@ public sealed partial class StoreCollection<T>
             : null;
         ItemWrite write = WriteOf(full, Decide) with { IsCreation = expected is { Value: 0 } };
         (bool isWritten, Revision revision, KeyValue? found) =
-            await ItemWriter.QueueAsync(DirectStore, write, cancellation);
+            await ItemWriter.QueueAsync(BeginDirectWrite(), write, cancellation);
         return new ConditionalPutResult(
             isWritten, revision, !isWritten || options?.ReturnPrevious == true ? found : null);
     }

@@ -284,7 +284,8 @@ public sealed partial class ContractTests
         await _one.TransactAsync(async tx =>
         {
             tx.Put(counts, "n", await tx.GetAsync(counts, "n") + 1);
-            await lines.PutAsync($"{++runs}", await _one.TransactAsync(inner => inner.GetAsync(counts, "n").AsTask()));
+            await lines.PutAsync($"{++runs}", 0);
+            await _one.TransactAsync(async inner => inner.Put(lines, $"{runs}", await inner.GetAsync(counts, "n")));
             if (runs == 1)
             {
                 await OtherCaller.RunAsync(() => counts.PutAsync("n", 10).AsTask());

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using System.Collections.Immutable;
 
 namespace Keelson.Store.Collections.Writes;
 
@@ -14,18 +14,19 @@ internal sealed class TransactionCallback(IKeelsonStore store)
     private static readonly AsyncLocal<TransactionCallback?> Current = new();
 
     private readonly IKeelsonStore _store = store;
-    private readonly ConcurrentQueue<Bytes> _written = [];
+    private ImmutableHashSet<Bytes> _written = [];
 
     /// <summary>Tasks that the callback has started keep this object, and may run for ever.</summary>
     private volatile bool _hasReturned;
 
-    public static void NoteWrite(IKeelsonStore store, Bytes prefix)
-    {
-        if (Current.Value is { _hasReturned: false } callback && callback._store == store)
-        {
-            callback._written.Enqueue(prefix);
-        }
-    }
+    public bool HasWritten => !_written.IsEmpty;
+
+    /// <summary>The callback from which the current code was called; null if it is outside the store's.</summary>
+    public static TransactionCallback? Find(IKeelsonStore store) =>
+        Current.Value is { _hasReturned: false } callback && callback._store == store ? callback : null;
+
+    public void NoteWrites(params IEnumerable<Bytes> prefixes) =>
+        ImmutableInterlocked.Update(ref _written, static (written, more) => written.Union(more), prefixes);
 
     public async ValueTask<TResult> RunAsync<TResult>(
         Func<CollectionTransaction, Task<TResult>> work, CollectionTransaction transaction)

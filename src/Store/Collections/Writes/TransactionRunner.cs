@@ -40,16 +40,12 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                     turn?.EndAfter(limit);
                     TResult result = await callback.RunAsync(work, transaction);
                     turn?.EndAfter(Timeout.InfiniteTimeSpan);
-                    bool mustQueue = attempt == 1 && attemptsMax > 1
+                    bool mustQueue = attempt == 1 && attemptsMax > 1 && !callback.HasWritten
                         && transaction.Written.Any(key => KeyUpdateQueues.HasWaiters(store, key));
                     if (!mustQueue && await transaction.TryCommitAsync())
                     {
                         // This transaction may itself run in the callback of another.
-                        foreach (Bytes prefix in transaction.Written.Any() ? transaction.Prefixes : [])
-                        {
-                            TransactionCallback.NoteWrite(store, prefix);
-                        }
-
+                        TransactionCallback.Find(store)?.NoteWrites(transaction.WrittenPrefixes);
                         return result;
                     }
                 }
