@@ -26,6 +26,7 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Tas
     {
         var troubles = new Troubles(directory, context.Warnings.WriteLine);
         Trouble? reported = null;
+        string? failure = null;
         long served = context.Time.GetTimestamp();
         while (true)
         {
@@ -49,9 +50,13 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Tas
                     await context.Warnings.WriteLineAsync($"{trouble.Text}: {trouble.Advice}".AsMemory(), stop);
                 }
             }
-            catch (IOException)
+            catch (IOException exception)
             {
-                // A store that fails is reported elsewhere.
+                if (failure != exception.Message)
+                {
+                    failure = exception.Message;
+                    await context.Warnings.WriteLineAsync($"waiting for the store: {failure}".AsMemory(), stop);
+                }
             }
 
             await Task.Delay(RetryDelays.AfterFailure, context.Time, stop);

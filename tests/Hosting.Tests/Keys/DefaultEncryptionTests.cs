@@ -6,6 +6,7 @@ using Keelson.Hosting.Local;
 using Keelson.Hosting.Tests.Status;
 using Keelson.Hosting.Tests.Upgrades;
 using Keelson.Machines;
+using Keelson.Machines.Backups;
 using Keelson.Machines.Keys;
 using Keelson.Machines.Membership;
 using Keelson.Machines.Plans;
@@ -79,6 +80,28 @@ internal sealed class DefaultEncryptionTests : HostFixture
         await AdvanceUntilAsync(Step, () => waiting.IsCompleted);
         await waiting;
         Assert.That(Troubles.ReadAll(reverted), Is.Empty);
+    }
+
+    [Test]
+    public async Task Master_ThatWaitsForTheKeyOfTheSecrets_SavesNoBackup()
+    {
+        await using ControlPlaneHost plane = await StartAsync(Default);
+        await CreateAsync(plane, "first");
+        string[] keys = SecretsKeyFile.Read(Root);
+        SecretsKeyFile.Write(Root, [SecretsKeyFile.CreateProvider()]);
+        var context = new HostContext(Clock);
+        Task waiting = new MissedKey(plane.KeyValues, Root, () => Task.FromResult(false), context).WaitAsync(default);
+        await AdvanceUntilAsync(Step, () => Troubles.Find(Root, MissedKey.Topic) is not null);
+        string file = Path.Combine(Root, "saved.backup");
+        Task SaveAsync() => new ClusterBackup(context, new Progress<ulong>()).RunAsync(Root, file, default);
+
+        await Assert.ThatAsync(SaveAsync, Throws.TypeOf<IOException>().With.Message.Contains("would lack that key"));
+        Assert.That(file, Does.Not.Exist);
+
+        SecretsKeyFile.Write(Root, keys);
+        await AdvanceUntilAsync(Step, () => waiting.IsCompleted);
+        await SaveAsync();
+        Assert.That(file, Does.Exist);
     }
 
     [Test]
