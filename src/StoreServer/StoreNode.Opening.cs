@@ -113,13 +113,13 @@ internal sealed partial class StoreNode
     private async Task OpenStoreAsync(LostLogException? loss)
     {
         string path = DataDirectory.Prepare(_options);
-        _forceNote = new ForceNote(path, _logger);
-        _options = _forceNote.Apply(_options);
         _tls = NodeTls.Load(_options, path, TimeProvider.System, _logger);
-        _disk = new DiskHealth(path, _logger);
-        _disk.Start(isNeeded: _options.ForceNewCluster || PeersFile.Read(path).Count == 0);
         var links = new SocketLinks(PeerSecurity, _options.LocalPeerAddress);
         var platform = new MemberPlatform(links, new FolderNotes(path), _logger);
+        _forceNote = new ForceNote(platform, path);
+        _options = _forceNote.Apply(_options);
+        _disk = new DiskHealth(path, _logger);
+        _disk.Start(isNeeded: _options.ForceNewCluster || PeersFile.Read(path).Count == 0);
         var directory = new FolderDirectory(path, _options, OpenDisk, _logger);
         if (loss is null && directory.FindLostHalf() is null)
         {

@@ -1,7 +1,6 @@
 using Keelson.StoreServer.Logging;
 using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
-using Microsoft.Extensions.Logging;
 
 namespace Keelson.StoreServer.Startup;
 
@@ -9,11 +8,10 @@ namespace Keelson.StoreServer.Startup;
 /// The file "forced", which exists while every start since a successful one has had <c>--force-new-cluster</c>. People
 /// forget to remove that flag. A reboot would then remove the other members again, and lose their latest writes.
 /// </summary>
-internal sealed class ForceNote(string directory, ILogger logger)
+internal sealed class ForceNote(MemberPlatform platform, string directory)
 {
     public const string FileName = "forced";
 
-    private readonly FolderNotes _notes = new(directory);
     private bool _isDue;
 
     /// <summary>The options without the flag, if it is left from an earlier start.</summary>
@@ -22,11 +20,11 @@ internal sealed class ForceNote(string directory, ILogger logger)
         _isDue = options is { ForceNewCluster: true, IsForceTransient: false };
         if (!_isDue)
         {
-            _notes.Delete(FileName);
+            platform.Notes.Delete(FileName);
         }
-        else if (_notes.Read(FileName) is not null)
+        else if (platform.Notes.Read(FileName) is not null)
         {
-            logger.IgnoredForce(Path.Combine(directory, FileName));
+            platform.Logger.IgnoredForce(Path.Combine(directory, FileName));
             return options with { ForceNewCluster = false };
         }
 
@@ -38,7 +36,7 @@ internal sealed class ForceNote(string directory, ILogger logger)
     {
         if (_isDue)
         {
-            _notes.Write(FileName, "--force-new-cluster is ignored while this file exists");
+            platform.Notes.Write(FileName, "--force-new-cluster is ignored while this file exists");
         }
     }
 }

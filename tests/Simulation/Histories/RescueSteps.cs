@@ -3,9 +3,11 @@ using Keelson.Simulation.Disk;
 using Keelson.Simulation.OneNode;
 using Keelson.Simulation.World;
 using Keelson.Store;
+using Keelson.Store.Host.Disk;
 using Keelson.Store.Host.Snapshots;
 using Keelson.Store.SnapshotFiles;
 using Keelson.StoreServer.Membership;
+using Keelson.StoreServer.Startup;
 
 namespace Keelson.Simulation.Histories;
 
@@ -157,10 +159,13 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
         List<HistoryMachine> former = cluster.Members.FindAll(machine => machine != survivor);
         former.ForEach(cluster.Dismiss);
         cluster.Learners.Clear();
+        NoteFile.Delete(survivor.Volume.Disk, ForceNote.FileName);
         survivor.Flags = survivor.Flags with { ForceNewCluster = true };
         cluster.Start(survivor);
         cluster.AwaitGeneration(keys);
-        survivor.Flags = survivor.Flags with { ForceNewCluster = false };
+        bool isFlagLeft = stage.OneIn(2);
+        stage.Tell(isFlagLeft ? "the flag stays" : "the flag is removed");
+        survivor.Flags = survivor.Flags with { ForceNewCluster = isFlagLeft };
         if (stage.OneIn(3))
         {
             stage.Tell("all machines boot together");

@@ -46,6 +46,8 @@ internal sealed class RunningMember(HistoryStage stage, HistoryMachine machine, 
         };
         try
         {
+            var force = new ForceNote(platform, directory.Path);
+            flags = force.Apply(flags);
             MemberStart start = await new MemberStartup(flags, platform, directory).RunAsync(loss, _stopping.Token);
             if (start.IsForced && stage.Canary == HistoryCanary.ForceKeepsTheGeneration)
             {
@@ -59,6 +61,7 @@ internal sealed class RunningMember(HistoryStage stage, HistoryMachine machine, 
             _engine = new MemberEngine(CreateOptions(start, directory));
             await _run.JoinAsync(_engine, _stopping.Token);
             stop.ThrowIfCancellationRequested();
+            force.Complete();
             return this;
         }
         catch
