@@ -23,6 +23,47 @@ public sealed class MovingTests
     }
 
     [Test]
+    public void DataDirectory_WhoseLogIsElsewhere_IsImportedOnlyWithIt()
+    {
+        using EtcdProcess etcd = EtcdProcess.StartNew();
+        using var store = new StoreProcess();
+        etcd.Etcdctl("put", "a", "1").RequireSuccess();
+        string[] expected = Content(etcd);
+        etcd.Stop();
+        string log = Path.Combine(etcd.DataDirectory, "elsewhere");
+        Directory.Move(Path.Combine(etcd.DataDirectory, "member", "wal"), log);
+        string[] import = ["import", etcd.DataDirectory, "--data-dir", store.DataDirectory];
+        Assert.That(KeelsonTool.Run(import).Errors, Does.Contain("name its directory with --wal-dir"));
+        KeelsonTool.Run([.. import, "--wal-dir", log]).RequireSuccess();
+        store.Start();
+        Assert.That(Content(store), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public void Files_ThatEtcdLeftAtATakeover_AreNeitherImportedNorRestored()
+    {
+        using EtcdProcess etcd = EtcdProcess.StartNew();
+        using var store = new StoreProcess();
+        etcd.Stop();
+        Directory.CreateDirectory(store.DataDirectory);
+        Directory.Move(Path.Combine(etcd.DataDirectory, "member"), Path.Combine(store.DataDirectory, "member"));
+        store.Start();
+        store.Stop();
+        string database = Path.Combine(store.DataDirectory, "member", "snap", "db");
+        string[][] commands =
+        [
+            ["import", $"{store.DataDirectory}/"],
+            ["import", database, "--skip-hash-check"],
+            ["store", "snapshot", "restore", database, "--skip-hash-check"],
+        ];
+        foreach (string[] command in commands)
+        {
+            string errors = KeelsonTool.Run([.. command, "--data-dir", Path.Combine(etcd.DataDirectory, "new")]).Errors;
+            Assert.That(errors, Does.Contain("lacks all writes since"));
+        }
+    }
+
+    [Test]
     public void Mirror_OfAnEtcdWithUsers_GoesOnAfterABrokenConnection()
     {
         using EtcdProcess etcd = EtcdProcess.StartNew();

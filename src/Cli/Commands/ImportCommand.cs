@@ -29,6 +29,9 @@ internal static class ImportCommand
     private static readonly Option<bool> SkipHashCheck =
         Define.Flag<bool>("--skip-hash-check", "Accept a snapshot without a checksum.");
 
+    private static readonly Option<string?> WalDirectory =
+        Define.Folder("--wal-dir", "Directory of the stopped etcd's log, if etcd was started with --wal-dir.");
+
     public static Command Create()
     {
         var source = new ServerFlags("");
@@ -36,7 +39,7 @@ internal static class ImportCommand
         var keys = new MirrorFlags();
         var command = new Command("import", "Import keys and leases from etcd")
         {
-            Source, Endpoints, DataDirectory, Target, SkipHashCheck,
+            Source, Endpoints, DataDirectory, Target, SkipHashCheck, WalDirectory,
         };
         source.AddTo(command);
         target.AddTo(command);
@@ -49,6 +52,7 @@ internal static class ImportCommand
                 file, file is null ? source.Read(flags, flags.GetRequiredValue(Endpoints)!) : null)
             {
                 SkipsChecksum = flags.GetValue(SkipHashCheck),
+                WalDirectory = flags.GetValue(WalDirectory) ?? "",
             };
             return flags.GetValue(DataDirectory) is { } directory
                 ? import.RestoreAsync(directory, stop)

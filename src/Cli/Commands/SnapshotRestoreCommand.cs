@@ -1,4 +1,5 @@
 using Keelson.EtcdServer.Flags;
+using Keelson.EtcdServer.Takeover;
 using Keelson.Store;
 using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Disk;
@@ -137,6 +138,7 @@ internal static class SnapshotRestoreCommand
         if (input.FindFolder(stop) is not { } folder)
         {
             string file = flags.GetRequiredValue(FileArgument);
+            EtcdDirectory.RequireNotTakenOver(file);
             return file == PipedSnapshot.Argument && !File.Exists(file)
                 ? await PipedSnapshot.RestoreAsync(directory, RestoreFileAsync, stop)
                 : await RestoreFileAsync(file);

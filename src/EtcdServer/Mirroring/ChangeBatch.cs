@@ -38,7 +38,7 @@ internal sealed class ChangeBatch(int operationsMax)
     public static long SizeOf(TxnOperation change) =>
         KeyOf(change).Length + (change is TxnOperation.Put put ? put.Command.Value.Length : 0);
 
-    private static ReadOnlyMemory<byte> KeyOf(TxnOperation change) => change switch
+    public static ReadOnlyMemory<byte> KeyOf(TxnOperation change) => change switch
     {
         TxnOperation.Put put => put.Command.Key,
         TxnOperation.DeleteRange deletion => deletion.Command.Keys.Key,

@@ -1,3 +1,4 @@
+using Keelson.Base.Identity;
 using Keelson.Etcd;
 
 namespace Keelson.EtcdServer.Mirroring;
@@ -5,6 +6,14 @@ namespace Keelson.EtcdServer.Mirroring;
 /// <summary>Compares the keys of both sides in one pass, without keeping them in memory.</summary>
 internal static class KeyDifference
 {
+    /// <summary>Compares the target as it is now with one revision of the source; 0 is the current one.</summary>
+    public static IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> FindAsync(
+        IKeyValueStore source, Revision revision, IKeyValueStore target, MirrorKeys keys, CancellationToken stop) =>
+        FindAsync(
+            KeyPages.ReadAsync(source, keys.Source, revision, "source", stop),
+            KeyPages.ReadAsync(target, keys.Target, default, "target", stop),
+            keys);
+
     /// <summary>
     /// Returns for each key that either side has what to change at the target, which is null for equal ones, and the
     /// value that the target has now.

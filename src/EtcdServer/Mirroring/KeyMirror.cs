@@ -32,7 +32,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     {
         bool isCopied = await ResumeAsync(cancellationToken);
         IReadOnlyList<ReadOnlyMemory<byte>> lost = await _leases.GrantAllAsync(cancellationToken);
-        if (isCopied)
+        if (isCopied && await MayResumeAsync(cancellationToken))
         {
             await RestoreAsync(lost, cancellationToken);
         }
@@ -75,6 +75,24 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         }
 
         return options.Follows && (_target.Position?.IsCopied ?? options.Start.Value > 0);
+    }
+
+    /// <summary>False if all keys have to be copied again.</summary>
+    private async Task<bool> MayResumeAsync(CancellationToken cancellationToken)
+    {
+        async Task RenewAsync() => await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
+
+        var check = new ResumeCheck(source, target, options.Keys, _target.Authorship, RenewAsync);
+        string? gap = await check.FindGapAsync(_reached, cancellationToken);
+        if (gap is not null && !options.Replaces)
+        {
+            throw new MirrorException(
+                $"expected the target to have what the source had at revision {_reached}, but {gap}. One of them may "
+                + "have been restored or emptied, and the target may have the last copy of some keys: save a backup "
+                + "of it. With --replace its keys become those of the source, and what the source lacks is deleted");
+        }
+
+        return gap is null;
     }
 
     /// <summary>
@@ -175,10 +193,8 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     }
 
     private IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> CompareAsync(
-        Revision revision, CancellationToken cancellationToken) => KeyDifference.FindAsync(
-            KeyPages.ReadAsync(source, options.Keys.Source, revision, "source", cancellationToken),
-            KeyPages.ReadAsync(target, options.Keys.Target, default, "target", cancellationToken),
-            options.Keys);
+        Revision revision, CancellationToken cancellationToken) =>
+        KeyDifference.FindAsync(source, revision, target, options.Keys, cancellationToken);
 
     /// <summary>Whether the change would destroy, without permission, a value that may be somebody else's.</summary>
     private async ValueTask<bool> IsForeignAsync(

@@ -16,4 +16,7 @@ public readonly record struct MirrorKeys(ReadOnlyMemory<byte> Prefix, ReadOnlyMe
     public ReadOnlyMemory<byte> ToTarget(ReadOnlyMemory<byte> key) => Prefix.Span.SequenceEqual(TargetPrefix.Span)
         ? key
         : (byte[])[.. TargetPrefix.Span, .. key.Span[Prefix.Length..]];
+
+    internal ReadOnlyMemory<byte> ToSource(ReadOnlyMemory<byte> key) =>
+        new MirrorKeys(TargetPrefix, Prefix).ToTarget(key);
 }

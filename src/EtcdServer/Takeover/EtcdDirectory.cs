@@ -68,16 +68,34 @@ public sealed class EtcdDirectory : IDisposable
     internal bool HasV2Keys =>
         Log.SetsV2Keys || (_v2Snapshot is not null && EtcdV2Keys.AreIn(File.ReadAllBytes(_v2Snapshot)));
 
-    /// <summary>
-    /// Makes a restore of <see cref="DatabasePath"/> also replay the entries that only the log has, if there is a log.
-    /// </summary>
-    /// <exception cref="IOException">The log does not continue the database.</exception>
-    /// <exception cref="StoreDamageException">The log is damaged.</exception>
-    public RestoreOptions Complete(RestoreOptions options)
+    /// <summary>Refuses a database that etcd has left in a directory in which Keelson has continued.</summary>
+    /// <param name="path">Any file or data directory that is to be restored.</param>
+    /// <exception cref="IOException">It is such a database.</exception>
+    public static void RequireNotTakenOver(string path)
     {
-        options = options with { SkipChecksum = true };
-        return !ReadLog("") ? options : options with
+        string database = Directory.Exists(path) ? DatabaseIn(path) : path;
+        string directory = Path.GetFullPath(Path.Combine(database, "..", "..", ".."));
+        if (DatabaseIn(directory) == Path.GetFullPath(database)
+            && TakeoverMark.Read(directory) is { Stage: TakeoverMark.TakenOver })
         {
+            throw new IOException(
+                $"{database} is what etcd left when Keelson took over {directory}, and lacks all writes since. Start "
+                + "the store on that directory, and save a backup with `etcdctl snapshot save`. If you want etcd's "
+                + $"old data, copy the folder {Folder} into an empty directory, and name that one");
+        }
+    }
+
+    /// <summary>Makes a restore of <see cref="DatabasePath"/> also replay the entries that only the log has.</summary>
+    /// <param name="options">The other settings of the restore.</param>
+    /// <param name="walDirectory">etcd's <c>--wal-dir</c>; may be empty.</param>
+    /// <exception cref="IOException">The log is missing, or does not continue the database.</exception>
+    /// <exception cref="StoreDamageException">The log is damaged.</exception>
+    public RestoreOptions Complete(RestoreOptions options, string walDirectory)
+    {
+        RequireLog(walDirectory);
+        return options with
+        {
+            SkipChecksum = true,
             Jump = JumpTime.Never,
             Replay = state =>
             {
@@ -95,6 +113,18 @@ public sealed class EtcdDirectory : IDisposable
     }
 
     internal static string DatabaseIn(string directory) => Path.Combine(directory, Folder, "snap", "db");
+
+    /// <summary>After a crash, only the log has the latest writes.</summary>
+    internal void RequireLog(string walDirectory)
+    {
+        if (!ReadLog(walDirectory))
+        {
+            throw new IOException(
+                $"expected etcd's log beside its database in {Path.Combine(_directory, Folder)}, found none: name its "
+                + $"directory with --wal-dir. If it is lost, `keelson import {DatabasePath} --skip-hash-check "
+                + "--data-dir NEW` takes the database, which may lack the latest writes");
+        }
+    }
 
     /// <summary>False if there is none.</summary>
     /// <param name="walDirectory">Searched before the default location; may be empty.</param>

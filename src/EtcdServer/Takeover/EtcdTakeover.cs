@@ -175,13 +175,7 @@ internal sealed class EtcdTakeover(IDisk disk, string directory, StoreServerOpti
 
     private void RequireComplete(EtcdDirectory etcd)
     {
-        if (!etcd.ReadLog(options.LogDirectory))
-        {
-            throw new IOException(
-                $"expected etcd's log beside its database in {EtcdFiles}, found none: name its directory with "
-                + $"--wal-dir. Without the log, `keelson import {directory} --data-dir NEW` takes the database");
-        }
-
+        etcd.RequireLog(options.LogDirectory);
         if (options.V2Deprecation is not ("write-only-drop-data" or "gone") && etcd.HasV2Keys)
         {
             throw new IOException(

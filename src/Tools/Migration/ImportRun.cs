@@ -29,6 +29,9 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
 
     public bool SkipsChecksum { get; init; }
 
+    /// <summary>Where etcd has kept its log; empty if that is in its data directory.</summary>
+    public string WalDirectory { get; init; } = "";
+
     /// <summary>Makes a new data directory with all revisions.</summary>
     public async Task RestoreAsync(string directory, CancellationToken cancellationToken)
     {
@@ -111,7 +114,15 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
         return download;
     }
 
-    private EtcdDirectory? OpenDirectory() => Directory.Exists(path) ? new EtcdDirectory(path) : null;
+    private EtcdDirectory? OpenDirectory()
+    {
+        if (path is not null)
+        {
+            EtcdDirectory.RequireNotTakenOver(path);
+        }
+
+        return Directory.Exists(path) ? new EtcdDirectory(path) : null;
+    }
 
     private RestoreOptions Options(EtcdDirectory? etcd)
     {
@@ -123,7 +134,7 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
             // The source's clients resume their watches here, and a mirror continues with the same revisions.
             Jump = JumpTime.FirstLock,
         };
-        return etcd?.Complete(options) ?? options;
+        return etcd?.Complete(options, WalDirectory) ?? options;
     }
 
     private void DeleteDownload(string file)

@@ -10,9 +10,18 @@ internal sealed class MirrorProgressWriter(TextWriter output, TimeProvider time)
 
     private long? _written;
     private string _last = "";
+    private bool _hadSameRevisions;
 
     public void Report(MirrorProgress value)
     {
+        if (_hadSameRevisions && !value.HasSameRevisions)
+        {
+            output.WriteLine(
+                $"the revisions differ from revision {value.Revision} on, so clients must read their keys again after "
+                + "a switch: either one change has exceeded --max-txn-ops, or the destination has had another write");
+        }
+
+        _hadSameRevisions = value.HasSameRevisions;
         string line = Format(value);
         if (line != _last && (_written is null || time.GetElapsedTime(_written.Value) >= Interval))
         {

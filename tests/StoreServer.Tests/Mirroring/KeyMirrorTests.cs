@@ -99,6 +99,64 @@ public sealed class KeyMirrorTests
         Assert.That(await ReadAsync(_target, "again/"), Is.EqualTo("again/b=2"));
     }
 
+    /// <summary>Both nodes have the same flags, and so the same cluster ID, as a restored source has.</summary>
+    [TestCase(0, "the source has no revision 4")]
+    [TestCase(5, "the key back/0 differs")]
+    public async Task Mirror_WhoseSourceWentBack_ChangesNothing(int newWrites, string cause)
+    {
+        await using TestNode first = await TestNode.StartAsync();
+        await using TestNode second = await TestNode.StartAsync();
+        await using TestNode standby = await TestNode.StartAsync();
+        (EtcdClient lost, EtcdClient restored, EtcdClient target) =
+            (new(first.Channel), new(second.Channel), new(standby.Channel));
+        Task MirrorAsync(EtcdClient source, bool replaces = false) =>
+            new KeyMirror(source, target, new() { Replaces = replaces }).RunAsync(Task.CompletedTask, default);
+        for (int index = 0; index < 3; index++)
+        {
+            await PutAsync(lost, $"back/{index}", "old");
+        }
+
+        await MirrorAsync(lost);
+        for (int index = 0; index < newWrites; index++)
+        {
+            await PutAsync(restored, $"back/{index}", "new");
+        }
+
+        MirrorException? refusal = await Assert.ThrowsAsync<MirrorException>(() => MirrorAsync(restored));
+        Assert.That(refusal!.Message, Does.Contain(cause));
+        Assert.That(refusal.IsTransient, Is.False);
+        Assert.That(await ReadAsync(target, "back/"), Is.EqualTo(await ReadAsync(lost, "back/")));
+
+        await MirrorAsync(restored, replaces: true);
+        Assert.That(await ReadAsync(target, "back/"), Is.EqualTo(await ReadAsync(restored, "back/")));
+    }
+
+    [Test]
+    public async Task Mirror_FromARevision_RefusesATargetThatLacksTheEarlierKeys()
+    {
+        Revision imported = await PutAsync(_source, "emptied/a", "1");
+        await PutAsync(_source, "emptied/b", "2");
+        MirrorException? refusal = await Assert.ThrowsAsync<MirrorException>(
+            () => RunAsync("emptied/", options => options with { Start = imported.Next() }));
+        Assert.That(refusal!.Message, Does.Contain("the key emptied/a differs"));
+
+        await PutAsync(_target, "emptied/a", "1");
+        await RunAsync("emptied/", options => options with { Start = imported.Next() });
+        Assert.That(await ReadAsync(_target, "emptied/"), Is.EqualTo("emptied/a=1 emptied/b=2"));
+    }
+
+    [Test]
+    public async Task Mirror_ThatWasInterruptedWithinARevision_GoesOn()
+    {
+        await PutAsync(_source, "within/a", "1");
+        await PutAsync(_source, "within/b", "2");
+        await RunAsync("within/");
+        await _source.DeleteRangeAsync(new DeleteRangeCommand(KeyBounds.Prefix("within/"u8.ToArray())), default);
+        await DeleteAsync(_target, "within/a");
+        await RunAsync("within/");
+        Assert.That(await ReadAsync(_target, "within/"), Is.Empty);
+    }
+
     [Test]
     public async Task Mirror_BehindACompaction_ComparesAllKeys()
     {
