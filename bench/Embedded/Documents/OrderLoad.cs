@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime;
 using Keelson.Bench.Embedded.Cases;
 
 namespace Keelson.Bench.Embedded.Documents;
@@ -7,6 +8,8 @@ namespace Keelson.Bench.Embedded.Documents;
 internal sealed class OrderLoad(Func<IOrderStore> open, int count)
 {
     private const int Tasks = 64;
+    private const int RunsMin = 3;
+    private const int RunsMax = 10;
 
     private static readonly TimeSpan Time = TimeSpan.FromSeconds(2);
 
@@ -34,7 +37,7 @@ internal sealed class OrderLoad(Func<IOrderStore> open, int count)
         };
     }
 
-    /// <summary>Only the last of three runs counts, when the code is compiled and the caches are filled.</summary>
+    /// <summary>Only the last run counts, when the code is compiled and the caches are filled.</summary>
     private static async Task<(double Cpu, double Rate)> RepeatAsync(Func<ValueTask> work, int tasks)
     {
         async Task<int> LoopAsync()
@@ -49,10 +52,13 @@ internal sealed class OrderLoad(Func<IOrderStore> open, int count)
         }
 
         (int done, Cost cost) = (0, default);
-        for (int run = 0; run < 3; run++)
+        bool isCompiling = true;
+        for (int run = 0; run < RunsMin || (isCompiling && run < RunsMax); run++)
         {
+            TimeSpan before = JitInfo.GetCompilationTime();
             IEnumerable<Task<int>> loops = Enumerable.Range(0, tasks).Select(_ => Task.Run(LoopAsync));
             cost = await Cost.OfAsync(async () => done = (await Task.WhenAll(loops)).Sum());
+            isCompiling = JitInfo.GetCompilationTime() - before > Time / 100;
         }
 
         return (cost.CpuMicroseconds / done, done / cost.Wall.TotalSeconds);
