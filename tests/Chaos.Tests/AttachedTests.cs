@@ -59,6 +59,7 @@ internal sealed class AttachedTests
     [TestCase("miscounted deletions", Guarantee.Linearizable, "not the state", Category = "Native")]
     [TestCase("silent lease ends", Guarantee.WatchCompleteness, "leased key", Category = "Native")]
     [TestCase("silent leased keys", Guarantee.WatchCompleteness, "leased key", Category = "Native")]
+    [TestCase("hidden locks", Guarantee.Locks, "has no key", Category = "Native")]
     [TestCase("silent locks", Guarantee.WatchCompleteness, "lock's key", Category = "Native")]
     [TestCase("silent single keys", Guarantee.WatchCompleteness, "no progress", Category = "Native")]
     [TestCase("now is the past", Guarantee.WatchCompleteness, "in the past", Category = "Native")]

@@ -102,6 +102,8 @@ internal static class Lies
         ["silent lease ends"] = static proxy => DropEvents(
             proxy, static change => change.Type == Event.Types.EventType.Delete && IsLeased(change.Kv.Key)),
         ["silent leased keys"] = static proxy => DropEvents(proxy, static change => IsLeased(change.Kv.Key)),
+        ["hidden locks"] = static proxy => proxy.Replace<RangeResponse>(static list =>
+            list.Kvs is [var one] && one.Key.Span.IndexOf("/lock/"u8) > 0 ? [new() { Header = list.Header }] : [list]),
         ["silent locks"] = static proxy =>
             DropEvents(proxy, static change => change.Kv.Key.Span.IndexOf("/lock/"u8) > 0),
         ["silent single keys"] = static proxy => EditWatches(

@@ -68,6 +68,29 @@ internal sealed class StoreCheckerTests
         Assert.That(findings.Results.Single().State, Is.EqualTo(state));
     }
 
+    [TestCase(1, GuaranteeState.Held)]
+    [TestCase(100, GuaranteeState.NotExercised)]
+    public void Calls_ThatHangWhileWritesAreServed_HoldNothing(int lastWrite, GuaranteeState state)
+    {
+        static Call At(int second, Operation request, bool isServed) =>
+            new(second, 0, request, second * TimeSpan.TicksPerSecond)
+            {
+                EndedAt = (second * TimeSpan.TicksPerSecond) + (isServed ? 1 : Recorder.Timeout.Ticks),
+                Outcome = isServed ? CallOutcome.Answered : CallOutcome.Unknown,
+                Result = isServed ? new OperationResult() : null,
+            };
+        var findings = new Findings();
+        findings.Cover(Guarantee.Leases, refusal: null);
+        var lasting = new LastingRefusals(static _ => true);
+        IEnumerable<Call> questions = Enumerable.Range(0, 20)
+            .Select(static second => At(second, new Operation.LeaseTimeToLive(1, Keys: false), second == 0));
+
+        CallKinds.Count(findings, lasting, [.. questions, At(lastWrite, new Operation.Put("a", "1"), true)]);
+        lasting.Report(findings);
+
+        Assert.That(findings.Results.Single(each => each.Guarantee == Guarantee.Leases).State, Is.EqualTo(state));
+    }
+
     [TestCase(7, GuaranteeState.Violated)]
     [TestCase(8, GuaranteeState.Held)]
     public void Revision_AfterAPowerCut_MustBeNew(int revision, GuaranteeState state)

@@ -14,17 +14,25 @@ internal static class CallKinds
 
     public static void Count(Findings findings, LastingRefusals lasting, IEnumerable<Call> calls)
     {
+        long lastWrite = calls.Where(static call => call is { Succeeded: true, Request: Operation.Put })
+            .Select(static call => call.Invoked).DefaultIfEmpty().Max();
         // An error that the model knows is judged as a result.
         foreach (Call call in calls.Where(static call => call.Succeeded || call.Result is null))
         {
-            bool isTransaction = call.Request is Operation.Txn;
             bool hasTimedOut = !call.Succeeded && call.EndedAt - call.Invoked > Recorder.Timeout.Ticks / 2;
-            Guarantee guarantee = isTransaction ? Guarantee.Transactions : Guarantee.Linearizable;
+            // A busy machine explains a timeout, unless the store went on to serve writes.
+            bool isExcused = hasTimedOut && call.EndedAt > lastWrite;
+            Guarantee guarantee = call.Request switch
+            {
+                Operation.Txn => Guarantee.Transactions,
+                Operation.LeaseTimeToLive => Guarantee.Leases,
+                _ => Guarantee.Linearizable,
+            };
             foreach (string option in KindsOf(call.Request).Distinct())
             {
-                string kind = isTransaction ? $"transactions with {option}" : option;
+                string kind = call.Request is Operation.Txn ? $"transactions with {option}" : option;
                 findings.CountKind(guarantee, kind, call.Succeeded);
-                if (!hasTimedOut)
+                if (!isExcused)
                 {
                     lasting.Add(guarantee, kind, new TimeSpan(call.Invoked), call.Succeeded);
                 }
@@ -93,6 +101,7 @@ internal static class CallKinds
             (txn.Compares.Any(static each => each.RangeEnd.Length > 0), "conditions on a range"))
             .Concat(txn.Success.Concat(txn.Failure).SelectMany(static inner =>
                 KindsOf(inner).Select(kind => inner is Operation.Txn ? $"nested {kind}" : kind))),
+        Operation.LeaseTimeToLive => ["questions for a lease's remaining time"],
         _ => [],
     };
 

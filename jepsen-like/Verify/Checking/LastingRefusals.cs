@@ -1,8 +1,8 @@
 namespace Keelson.Chaos.Checking;
 
 /// <summary>
-/// Finds kinds of calls that a store has served at first and then no longer, as after a fault. Only errors without a
-/// fault count, and no timeouts, which a busy machine explains.
+/// Finds kinds of calls that a store has served at first and then no longer, as after a fault. Only calls that began
+/// without a fault count.
 /// </summary>
 /// <param name="wasCalm">Whether the cluster was without a fault or an election at a time.</param>
 internal sealed class LastingRefusals(Predicate<TimeSpan> wasCalm)

@@ -125,6 +125,12 @@ internal sealed class LockTakers(
                 _anomalies.Enqueue(Anomaly.Of(Guarantee.Locks, "a lock is not on its holder's lease", turn, found));
             }
 
+            bool isLeaseAlive = (TimeSpan.FromTicks(found.EndedAt) - granted).TotalSeconds < TtlSeconds - 1;
+            if (found is { Succeeded: true, Result.KeyValues: [] } && isLeaseAlive)
+            {
+                _anomalies.Enqueue(Anomaly.Of(Guarantee.Locks, "a held lock has no key", turn, found));
+            }
+
             await UnlockAsync(member, taken.Value.Key, turn, found);
         }
     }
