@@ -12,7 +12,7 @@ internal static class CallKinds
     private const int NearRevisions = Roamer.RevisionsBack;
     private const int FarRevisions = Roamer.RevisionsInResponse;
 
-    public static void Count(Findings findings, LastingRefusals lasting, IEnumerable<Call> calls)
+    public static void Count(Findings findings, LastingRefusals lasting, IReadOnlyList<Call> calls)
     {
         long lastWrite = calls.Where(static call => call is { Succeeded: true, Request: Operation.Put })
             .Select(static call => call.Invoked).DefaultIfEmpty().Max();
@@ -101,7 +101,7 @@ internal static class CallKinds
             (txn.Compares.Any(static each => each.RangeEnd.Length > 0), "conditions on a range"))
             .Concat(txn.Success.Concat(txn.Failure).SelectMany(static inner =>
                 KindsOf(inner).Select(kind => inner is Operation.Txn ? $"nested {kind}" : kind))),
-        Operation.LeaseTimeToLive => ["questions for a lease's remaining time"],
+        Operation.LeaseTimeToLive => ["inquiries about a lease"],
         _ => [],
     };
 

@@ -156,7 +156,8 @@ internal sealed class StoreWorkload : IChaosWorkload
         watchChecker.Check(_findings, refusal, _roamers.Sum(static each => each.ProgressRequests));
         _findings.Anomalies.AddRange(histories.SelectMany(static each => each.Anomalies));
         var lasting = new LastingRefusals(WasCalm);
-        CallKinds.Count(_findings, lasting, _recorder.Calls);
+        var inquiries = _leaseRecorder.Calls.Where(static call => call.Request is Operation.LeaseTimeToLive);
+        CallKinds.Count(_findings, lasting, [.. _recorder.Calls, .. inquiries]);
         Array.ForEach(histories, history => CallKinds.Count(_findings, lasting, history));
         lasting.Report(_findings);
         if (!_hasSettled)
