@@ -7,21 +7,18 @@ namespace Keelson.EtcdServer.Mirroring;
 internal static class KeyDifference
 {
     /// <summary>Compares the target as it is now with one revision of the source; 0 is the current one.</summary>
-    public static IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> FindAsync(
+    public static IAsyncEnumerable<KeyComparison> FindAsync(
         IKeyValueStore source, Revision revision, IKeyValueStore target, MirrorKeys keys, CancellationToken stop) =>
         FindAsync(
             KeyPages.ReadAsync(source, keys.Source, revision, "source", stop),
             KeyPages.ReadAsync(target, keys.Target, default, "target", stop),
             keys);
 
-    /// <summary>
-    /// Returns for each key that either side has what to change at the target, which is null for equal ones, and the
-    /// value that the target has now.
-    /// </summary>
+    /// <summary>Compares each key that either side has.</summary>
     /// <param name="source">In order of their keys.</param>
     /// <param name="target">Likewise, under the names that the target uses.</param>
     /// <param name="keys">The names at the target.</param>
-    public static async IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> FindAsync(
+    private static async IAsyncEnumerable<KeyComparison> FindAsync(
         IAsyncEnumerable<StoredValue> source, IAsyncEnumerable<StoredValue> target, MirrorKeys keys)
     {
         await using IAsyncEnumerator<StoredValue> wanted = source.GetAsyncEnumerator();
@@ -34,7 +31,7 @@ internal static class KeyDifference
             TxnOperation? change = order > 0 ? ChangePlan.Delete(old!.Key)
                 : order == 0 && IsSame(next!, old!) ? null
                 : ChangePlan.Put(next!, keys);
-            yield return (change, order >= 0 ? old : null);
+            yield return new(change, order <= 0 ? next : null, order >= 0 ? old : null);
             if (order <= 0)
             {
                 next = await NextAsync(wanted);

@@ -23,6 +23,9 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     private bool _isUpToDate;
     private bool _isDistinct;
 
+    /// <summary>Whether the mirror begins at <see cref="MirrorOptions.Start"/>.</summary>
+    private bool _isGiven;
+
     /// <summary>
     /// Returns when the target has what the source had: at the beginning or, with <see cref="MirrorOptions.Follows"/>,
     /// when <paramref name="finish"/> completed.
@@ -61,8 +64,16 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
             await FindOlderPositionAsync(now.Header.Cluster, cancellationToken);
         }
 
-        _reached = _target.Position?.Revision ?? new Revision(options.Start.Value - 1);
-        if (_target.Position is null && options is { Start.Value: 0, Replaces: false })
+        // A position from before the given revision is that of an earlier mirror.
+        var given = new Revision(options.Start.Value - 1);
+        _isGiven = options.Start.Value > 0 && !(_target.Position?.Revision >= given);
+        if (_isGiven)
+        {
+            _target.ResumeFrom(new MirrorPosition(given, IsCopied: true));
+        }
+
+        _reached = _target.Position?.Revision ?? default;
+        if (_target.Position is null && !options.Replaces)
         {
             await RequireEmptyAsync(cancellationToken);
         }
@@ -74,7 +85,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
                 + "was written there since");
         }
 
-        return options.Follows && (_target.Position?.IsCopied ?? options.Start.Value > 0);
+        return options.Follows && _target.Position is { IsCopied: true };
     }
 
     /// <summary>False if all keys have to be copied again.</summary>
@@ -82,7 +93,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     {
         async Task RenewAsync() => await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
 
-        var check = new ResumeCheck(source, target, options.Keys, _target.Authorship, RenewAsync);
+        var check = new ResumeCheck(source, target, options.Keys, _isGiven ? null : _target.Authorship, RenewAsync);
         string? gap = await check.FindGapAsync(_reached, cancellationToken);
         if (gap is not null && !options.Replaces)
         {
@@ -142,7 +153,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         await RequireDistinctAsync(cancellationToken);
         var batch = new ChangeBatch(options.OperationsMax);
         long compared = 0;
-        await foreach ((TxnOperation? change, StoredValue? old) in CompareAsync(_reached, cancellationToken))
+        await foreach ((TxnOperation? change, _, StoredValue? old) in CompareAsync(_reached, cancellationToken))
         {
             if (await IsForeignAsync(change, old, cancellationToken))
             {
@@ -178,7 +189,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     {
         List<StoredValue> named = [];
         long count = 0;
-        await foreach ((TxnOperation? change, StoredValue? old) in CompareAsync(default, cancellationToken))
+        await foreach ((TxnOperation? change, _, StoredValue? old) in CompareAsync(default, cancellationToken))
         {
             if (await IsForeignAsync(change, old, cancellationToken) && ++count <= NamedKeysMax)
             {
@@ -192,8 +203,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         }
     }
 
-    private IAsyncEnumerable<(TxnOperation? Change, StoredValue? Old)> CompareAsync(
-        Revision revision, CancellationToken cancellationToken) =>
+    private IAsyncEnumerable<KeyComparison> CompareAsync(Revision revision, CancellationToken cancellationToken) =>
         KeyDifference.FindAsync(source, revision, target, options.Keys, cancellationToken);
 
     /// <summary>Whether the change would destroy, without permission, a value that may be somebody else's.</summary>
@@ -231,6 +241,11 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
                 isCreated = true;
             }
 
+            if (_isUpToDate)
+            {
+                await _target.RequireUnchangedAsync(cancellationToken);
+            }
+
             await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
             if (end is null && finish.IsCompleted)
             {
@@ -238,6 +253,8 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
                 end = last.Header.Revision;
             }
         }
+
+        await _target.RequireUnchangedAsync(cancellationToken);
     }
 
     private async Task TakeAsync(WatchReply reply, bool isCreated, CancellationToken cancellationToken)
@@ -308,9 +325,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         MirrorPosition? position = reached is { } revision ? new MirrorPosition(revision, IsCopied: true) : null;
         if (changes.Count > 0 || position is not null)
         {
-            // A mirror that was given its first revision has stored no position yet.
-            await _target.WriteAsync(
-                changes, position ?? _target.Position ?? new MirrorPosition(_reached, true), cancellationToken);
+            await _target.WriteAsync(changes, position ?? _target.Position!, cancellationToken);
         }
 
         if (position is not null)

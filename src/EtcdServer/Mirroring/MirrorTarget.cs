@@ -39,7 +39,7 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         return reply.Values is [var value] ? MirrorPosition.Parse(value.Value.Span) : null;
     }
 
-    /// <summary>Takes over a position that was stored elsewhere. The next write stores it here.</summary>
+    /// <summary>Takes over a position that was given, or stored elsewhere. The next write stores it here.</summary>
     public void ResumeFrom(MirrorPosition position) => Position = position;
 
     /// <summary>How many keys there are, positions aside.</summary>
@@ -77,6 +77,20 @@ internal sealed class MirrorTarget(IKeyValueStore store, ReadOnlyMemory<byte> po
         Revision = reply.Header.Revision;
         Written += changes.Count;
         (_stored, Position) = (text, position);
+    }
+
+    /// <summary>Without writes, nothing else would show that the target has been restored or emptied.</summary>
+    public async ValueTask RequireUnchangedAsync(CancellationToken cancellationToken)
+    {
+        RpcResult<TxnReply> result = await store.TxnAsync(new() { Compares = [Unchanged()] }, cancellationToken);
+        TxnReply reply = result.Value ?? throw MirrorException.Of(Name, result.Status);
+        if (!reply.Succeeded || reply.Header.Revision < Revision)
+        {
+            throw new MirrorException("target: it has lost writes, or a second mirror writes there")
+            {
+                IsTransient = true,
+            };
+        }
     }
 
     /// <summary>Whether a store has the last position that was written here, at the same revision.</summary>

@@ -140,9 +140,67 @@ public sealed class KeyMirrorTests
             () => RunAsync("emptied/", options => options with { Start = imported.Next() }));
         Assert.That(refusal!.Message, Does.Contain("the key emptied/a differs"));
 
+        await PutAsync(_target, "emptied/a", "from an earlier import");
+        await Assert.ThrowsAsync<MirrorException>(
+            () => RunAsync("emptied/", options => options with { Start = imported.Next() }));
+
         await PutAsync(_target, "emptied/a", "1");
         await RunAsync("emptied/", options => options with { Start = imported.Next() });
         Assert.That(await ReadAsync(_target, "emptied/"), Is.EqualTo("emptied/a=1 emptied/b=2"));
+    }
+
+    [Test]
+    public async Task Mirror_FromALaterRevision_IgnoresThePositionOfAnEarlierMirror()
+    {
+        await PutAsync(_source, "second/a", "1");
+        await RunAsync("second/");
+        await PutAsync(_target, "second/a", "2");
+        Revision equal = await PutAsync(_source, "second/a", "2");
+        MirrorProgress end = await RunAsync("second/", options => options with { Start = equal.Next() });
+        Assert.That(end.Written, Is.Zero);
+    }
+
+    [Test]
+    public async Task Mirror_WhoseSourceWasRestoredWithAJump_DeletesNothing()
+    {
+        await using TestNode first = await TestNode.StartAsync();
+        string directory = Directory.CreateTempSubdirectory("keelson-node-").FullName;
+        await using (TestNode empty = await TestNode.StartInAsync(directory))
+        {
+            empty.KeepsDirectory = true;
+        }
+
+        await using TestNode second = await TestNode.StartInAsync(
+            directory, "--force-new-cluster", "--force-new-cluster-bump-amount", "1000000000");
+        var lost = new EtcdClient(first.Channel);
+        await PutAsync(lost, "jumped/a", "1");
+        byte[] prefix = "jumped/"u8.ToArray();
+        Task MirrorAsync(TestNode source) => new KeyMirror(
+            new EtcdClient(source.Channel), _target, new() { Keys = new(prefix, prefix) })
+            .RunAsync(Task.CompletedTask, default);
+        await MirrorAsync(first);
+
+        MirrorException? refusal = await Assert.ThrowsAsync<MirrorException>(() => MirrorAsync(second));
+        Assert.That(refusal!.Message, Does.Contain("the key jumped/a differs"));
+        Assert.That(await ReadAsync(_target, "jumped/"), Is.EqualTo("jumped/a=1"));
+    }
+
+    [Test]
+    public async Task Mirror_WhoseTargetLosesItsPositionWhileIdle_ReportsNoSuccess()
+    {
+        await PutAsync(_source, "idle/a", "1");
+        var (following, finish) = (new TaskCompletionSource(), new TaskCompletionSource());
+        byte[] prefix = "idle/"u8.ToArray();
+        var progress = new Progress<MirrorProgress>(_ => following.TrySetResult());
+        Task mirror = new KeyMirror(_source, _target, new() { Keys = new(prefix, prefix), Progress = progress })
+            .RunAsync(finish.Task, default);
+        await following.Task;
+        using RangeReply positions = (await _target.RangeAsync(new(MirrorPosition.All), default)).Value!;
+        await DeleteAsync(
+            _target, Encoding.UTF8.GetString(positions.Values.Single(each => each.Key.Span.EndsWith(prefix)).Key.Span));
+        finish.SetResult();
+
+        await Assert.ThatAsync(() => mirror, Throws.TypeOf<MirrorException>().With.Message.Contains("lost writes"));
     }
 
     [Test]
@@ -319,11 +377,17 @@ public sealed class KeyMirrorTests
         var options = new MirrorOptions { Keys = new MirrorKeys(name, name), Start = new Revision(2) };
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(30));
         var finish = new TaskCompletionSource();
-        Task<MirrorProgress>[] mirrors =
-        [
-            new KeyMirror(there, back, options).RunAsync(finish.Task, timeout.Token),
-            new KeyMirror(back, there, options).RunAsync(finish.Task, timeout.Token),
-        ];
+        async Task<Task<MirrorProgress>> StartAsync(EtcdClient from, EtcdClient to)
+        {
+            var following = new TaskCompletionSource();
+            var progress = new Progress<MirrorProgress>(_ => following.TrySetResult());
+            Task<MirrorProgress> mirror =
+                new KeyMirror(from, to, options with { Progress = progress }).RunAsync(finish.Task, timeout.Token);
+            await following.Task.WaitAsync(timeout.Token);
+            return mirror;
+        }
+
+        Task<MirrorProgress>[] mirrors = await Task.WhenAll(StartAsync(there, back), StartAsync(back, there));
         Revision last = default;
         while (!mirrors.Any(static mirror => mirror.IsCompleted))
         {
