@@ -20,6 +20,7 @@ internal sealed class MigrationTests
     [TestCase(2, "say what to import", "import", "x", "--endpoints", "z", "--data-dir", "y")]
     [TestCase(1, "connection error", "import", "--endpoints", "127.0.0.1:1", "--data-dir", "nothing here")]
     [TestCase(1, "nothing here", "import", "nothing here", "--data-dir", "nor here")]
+    [TestCase(1, "needs etcd's data directory", "import", "db", "--wal-dir", "w", "--data-dir", "nothing here")]
     [TestCase(1, "is not a data directory of etcd", "import", ".", "--data-dir", "nothing here")]
     [TestCase(1, "needs a password", "mirror", "--user", "root", "127.0.0.1:1")]
     [TestCase(1, "is not an address", "mirror", "ftp://127.0.0.1:1")]

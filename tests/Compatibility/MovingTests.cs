@@ -59,7 +59,7 @@ public sealed class MovingTests
         foreach (string[] command in commands)
         {
             string errors = KeelsonTool.Run([.. command, "--data-dir", Path.Combine(etcd.DataDirectory, "new")]).Errors;
-            Assert.That(errors, Does.Contain("lacks all writes since"));
+            Assert.That(errors, Does.Contain("lacks the writes since"));
         }
     }
 

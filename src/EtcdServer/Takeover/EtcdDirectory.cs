@@ -79,9 +79,9 @@ public sealed class EtcdDirectory : IDisposable
             && TakeoverMark.Read(directory) is { Stage: TakeoverMark.TakenOver })
         {
             throw new IOException(
-                $"{database} is what etcd left when Keelson took over {directory}, and lacks all writes since. Start "
-                + "the store on that directory, and save a backup with `etcdctl snapshot save`. If you want etcd's "
-                + $"old data, copy the folder {Folder} into an empty directory, and name that one");
+                $"{database} is etcd's, and lacks the writes since Keelson took over {directory}. To get those, run "
+                + "`etcdctl snapshot save` against the store. If you want etcd's data, as after going back to etcd, "
+                + $"copy the folder {Folder} into an empty directory, and name that one");
         }
     }
 
@@ -93,6 +93,13 @@ public sealed class EtcdDirectory : IDisposable
     public RestoreOptions Complete(RestoreOptions options, string walDirectory)
     {
         RequireLog(walDirectory);
+        ulong writer = Log.Identity!.Member.Value;
+        if (walDirectory.Length > 0 && new EtcdMembers(Database, []).All.All(member => member.ID != writer))
+        {
+            throw new IOException(
+                $"expected the log of a member that {DatabasePath} lists, found that of {writer:x}: correct --wal-dir");
+        }
+
         return options with
         {
             SkipChecksum = true,

@@ -121,7 +121,14 @@ internal sealed class ImportRun(string? path, ServerAddress? server)
             EtcdDirectory.RequireNotTakenOver(path);
         }
 
-        return Directory.Exists(path) ? new EtcdDirectory(path) : null;
+        if (Directory.Exists(path))
+        {
+            return new EtcdDirectory(path);
+        }
+
+        return WalDirectory.Length == 0
+            ? null
+            : throw new IOException("--wal-dir needs etcd's data directory as the source, and not a file or a server");
     }
 
     private RestoreOptions Options(EtcdDirectory? etcd)
