@@ -190,6 +190,11 @@ internal static class StartAdvice
             : $"a new cluster needs all {replicas.Count} replicas: {string.Join("; ", survey.Failures)}";
     }
 
+    public static string RestoredAmongOthers(MemberFacts facts) =>
+        $"{facts.Path} was restored as one of {facts.Origin!.FirstMembers.Count} members, and --force-new-cluster "
+        + "would split their cluster. Remove the flag. For a cluster of one, restore again with only this member in "
+        + "--initial-cluster";
+
     public static string NothingToForce(MemberFacts facts) =>
         $"expected data in {facts.Path} to force a new cluster from, found none. Start without "
         + "--force-new-cluster if most other members are left; otherwise force another, or restore a backup"

@@ -61,6 +61,12 @@ internal static class StartRules
             return new StartDecision(StartCase.WrongData, StartAdvice.NothingToForce(facts));
         }
 
+        // The others would begin without this member, and both sides would accept writes.
+        if (facts is { Content: { HasEntries: false, Backup: not 0 }, Origin.FirstMembers.Count: > 1 })
+        {
+            return new StartDecision(StartCase.WrongData, StartAdvice.RestoredAmongOthers(facts));
+        }
+
         return facts.Origin is not null || hadCluster ? new StartDecision(StartCase.Forced) : null;
     }
 }

@@ -124,6 +124,7 @@ internal sealed class StartRulesTests
         yield return Case("a follower differs", StartCase.Intact, Used, Hears(other with { Leads = false }));
         MemberFacts forced = Used with { IsRunning = false, Options = Flags with { ForceNewCluster = true } };
         yield return Case("forced", StartCase.Forced, forced, Hears());
+        yield return Case("forced restore", StartCase.WrongData, Restored with { Options = forced.Options }, Hears());
     }
 
     private static IEnumerable<TestCaseData> BesideARestore()
@@ -482,6 +483,7 @@ internal sealed class StartRulesTests
         MemberFacts copy = Restored with
         {
             Options = Flags with { ForceNewCluster = true },
+            Origin = Restored.Origin! with { FirstMembers = [Id(1)] },
             Succession = hasStarted ? Succession.Copy : null,
         };
         StartDecision beside = StartRules.Decide(copy, Hears(Leader));
