@@ -1,5 +1,6 @@
 using Keelson.Base.Identity;
 using Keelson.Store;
+using Keelson.Store.Collections.Writes;
 
 namespace Keelson.Cluster;
 
@@ -38,9 +39,10 @@ internal sealed class HostedMemberStore(ClusterService service)
 
     public ValueTask<PutResult> PutAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
-        Store.PutAsync(key, value, options, cancellationToken);
+        BeginWrite(KeyRange.Single(key)).PutAsync(key, value, options, cancellationToken);
 
-    public PutResult Put(Bytes key, Bytes value, PutOptions? options = null) => Store.Put(key, value, options);
+    public PutResult Put(Bytes key, Bytes value, PutOptions? options = null) =>
+        BeginWrite(KeyRange.Single(key)).Put(key, value, options);
 
     public ValueTask<ConditionalPutResult> CreateAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default) =>
@@ -55,9 +57,9 @@ internal sealed class HostedMemberStore(ClusterService service)
         Store.UpdateAsync(key, value, expectedRevision, options, cancellationToken);
 
     public ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default) =>
-        Store.DeleteAsync(keys, cancellationToken);
+        BeginWrite(keys).DeleteAsync(keys, cancellationToken);
 
-    public DeleteResult Delete(KeyRange keys) => Store.Delete(keys);
+    public DeleteResult Delete(KeyRange keys) => BeginWrite(keys).Delete(keys);
 
     public ValueTask<TransactionResult> TransactAsync(
         Transaction transaction, CancellationToken cancellationToken = default) =>
@@ -97,4 +99,11 @@ internal sealed class HostedMemberStore(ClusterService service)
 
     public ValueTask<IReadOnlyList<LeaseId>> ListLeasesAsync(CancellationToken cancellationToken = default) =>
         Store.ListLeasesAsync(cancellationToken);
+
+    /// <summary>A transaction on collections knows this object as its store, and not the member's.</summary>
+    private IKeelsonStore BeginWrite(KeyRange keys)
+    {
+        TransactionCallback.NoteWrite(this, keys);
+        return Store;
+    }
 }

@@ -2,6 +2,7 @@ using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Remote.Calls;
 using Keelson.Store;
+using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Threads;
 using Keelson.Store.Requests;
 
@@ -45,6 +46,7 @@ public sealed partial class RemoteStore : IServerStore, IDisposable, IAsyncDispo
     public async ValueTask<PutResult> PutAsync(
         Bytes key, Bytes value, PutOptions? options = null, CancellationToken cancellationToken = default)
     {
+        TransactionCallback.NoteWrite(this, KeyRange.Single(key));
         await CallerThread.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.Put(request, key, value, options);
@@ -70,6 +72,7 @@ public sealed partial class RemoteStore : IServerStore, IDisposable, IAsyncDispo
     /// <inheritdoc/>
     public async ValueTask<DeleteResult> DeleteAsync(KeyRange keys, CancellationToken cancellationToken = default)
     {
+        TransactionCallback.NoteWrite(this, keys);
         await CallerThread.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.DeleteRange(request, keys);

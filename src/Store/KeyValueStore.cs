@@ -1,6 +1,7 @@
 using Keelson.Base.Codec;
 using Keelson.Base.Identity;
 using Keelson.Base.Seams;
+using Keelson.Store.Collections.Writes;
 using Keelson.Store.Host.Backups;
 using Keelson.Store.Host.Diagnostics;
 using Keelson.Store.Host.Disk;
@@ -237,6 +238,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
 
     private async ValueTask<PutResult> PutForAsync(StoreCaller caller, Bytes key, Bytes value, PutOptions? options)
     {
+        TransactionCallback.NoteWrite(this, KeyRange.Single(key));
         await caller.LeaveAsync();
         var request = new ProtoBuffer();
         RequestEncoder.Put(request, key, value, options);
@@ -262,6 +264,7 @@ public sealed partial class KeyValueStore : IKeelsonStore, IConfiguredStore, IAs
 
     private async ValueTask<DeleteResult> DeleteForAsync(StoreCaller caller, KeyRange keys)
     {
+        TransactionCallback.NoteWrite(this, keys);
         await caller.LeaveAsync();
         WarnOfPrefix(keys);
         var request = new ProtoBuffer();

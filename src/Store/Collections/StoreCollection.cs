@@ -347,7 +347,11 @@ public sealed partial class StoreCollection<T>
     /// <summary>Call it for each write that is not part of a transaction.</summary>
     private IKeelsonStore BeginDirectWrite()
     {
-        TransactionCallback.Find(Store)?.NoteWrites(Prefix);
+        if (TransactionCallback.IsRunning)
+        {
+            TransactionCallback.NoteWrite(Store, KeyRange.Prefix(Prefix));
+        }
+
         return Store;
     }
 

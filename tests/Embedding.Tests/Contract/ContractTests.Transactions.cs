@@ -251,7 +251,7 @@ public sealed partial class ContractTests
     }
 
     [Test]
-    public async Task Transaction_WhoseCallbackWritesPastIt_IsNotRepeated()
+    public async Task Transaction_WhoseCallbackWritesPastIt_FailsWithoutBeingRepeated([Values] bool onlyReads)
     {
         StoreCollection<int> counts = _one.GetCollection<int>("counts/");
         (Func<Task> Write, int Left)[] cases =
@@ -261,13 +261,22 @@ public sealed partial class ContractTests
             (async () => await counts.DeleteAsync("n"), 0),
             (() => counts.LoadAsync([1], static _ => "n"), 1),
             (async () => await _one.TransactAsync(DebitAsync), 99),
+            (async () => await _one.TransactAsync(async _ => await counts.ChangeAsync("n", static n => n - 5)), 95),
+            (async () => await _one.DeleteAsync(counts.Keys), 0),
+            (async () => await _one.PutAsync(counts.KeyOf("n"), "7"), 7),
+            (async () => await counts.PutAsync("other", 1), 100),
         ];
         foreach ((Func<Task> write, int left) in cases)
         {
             await counts.PutAsync("n", 100);
             await Assert.ThrowsAsync<InvalidOperationException>(async () => await _one.TransactAsync(async tx =>
             {
-                await DebitAsync(tx);
+                await tx.GetAsync(counts, "n");
+                if (!onlyReads)
+                {
+                    await DebitAsync(tx);
+                }
+
                 await write();
             }));
             Assert.That(await counts.GetAsync("n"), Is.EqualTo(left));

@@ -39,8 +39,6 @@ public sealed class CollectionTransaction
 
     internal IEnumerable<Bytes> Written => _writes.Keys;
 
-    internal IEnumerable<Bytes> WrittenPrefixes => _writes.Values.Select(static each => each.Write.Prefix);
-
     internal IEnumerable<Bytes> Read => _reads.Keys;
 
     /// <summary>Those of the collections that it has used.</summary>

@@ -40,12 +40,12 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                     turn?.EndAfter(limit);
                     TResult result = await callback.RunAsync(work, transaction);
                     turn?.EndAfter(Timeout.InfiniteTimeSpan);
+                    callback.RequireNoWriteTo(transaction.Prefixes);
                     bool mustQueue = attempt == 1 && attemptsMax > 1 && !callback.HasWritten
                         && transaction.Written.Any(key => KeyUpdateQueues.HasWaiters(store, key));
                     if (!mustQueue && await transaction.TryCommitAsync())
                     {
-                        // This transaction may itself run in the callback of another.
-                        TransactionCallback.Find(store)?.NoteWrites(transaction.WrittenPrefixes);
+                        NoteInOuterCallbacks(transaction);
                         return result;
                     }
                 }
@@ -59,12 +59,12 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
                 }
             }
 
+            callback.RequireNoWriteTo(transaction.Prefixes);
             if (attempt == attemptsMax)
             {
                 throw new TransactionConflictException(attempt);
             }
 
-            callback.RequireRepeatable(transaction.Prefixes);
             used = [.. transaction.Written.Union(transaction.Read).Order(QueryRange.Ascending)];
             TimeSpan took = clock.GetElapsedTime(began);
             if (attempt == 1)
@@ -83,6 +83,15 @@ internal sealed class TransactionRunner(IKeelsonStore store, int attemptsMax)
             {
                 await set.Turns.AskAsync(took, cancellation);
             }
+        }
+    }
+
+    /// <summary>A transaction may itself run in the callback of another.</summary>
+    private void NoteInOuterCallbacks(CollectionTransaction committed)
+    {
+        foreach (Bytes key in TransactionCallback.IsRunning ? committed.Written : [])
+        {
+            TransactionCallback.NoteWrite(store, KeyRange.Single(key));
         }
     }
 
