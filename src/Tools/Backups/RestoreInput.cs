@@ -147,7 +147,7 @@ internal sealed class RestoreInput(
                where file.Bytes > 0
                let head = FindHead(file.Name)
                where head is not null
-               orderby head.Revision
+               orderby head.Revision, TimeOf(file.Name)
                select (file.Name, head),
         ];
     }
@@ -172,33 +172,37 @@ internal sealed class RestoreInput(
     /// <exception cref="IOException">A scheduled backup beside them may be the one that is meant.</exception>
     private bool UsesTimelines(BackupLocation folder)
     {
-        if (AsksForMoment || folder.Only is not null)
+        if (AsksForRevision || folder.Only is not null)
         {
             return true;
         }
 
         if (folder.ReadTimelines().MaxBy(static each => each.Moments[^1].Revision) is not { } best)
         {
-            return false;
+            return AsksForMoment;
         }
 
         foreach ((string name, BackupHead head) in ListScheduled(folder).Reverse())
         {
+            // Without its key, nothing tells whose an archive is.
+            bool isLocked = head == BackupHead.Unknown && folder.Target is not S3Target && findKeyFile() is null;
             bool isForeign = head.Cluster.Id is { } id && $"{id:N}" != best.Name.Source;
-            // Without its key, only its name tells how new an archive is.
             bool isNewer = head == BackupHead.Unknown
-                ? (CopyName.Parse(name)?.Time ?? BackupFolder.TimeOf(name)) > best.Moments[^1].Time
+                ? TimeOf(name) > best.Moments[^1].Time
                 : head.Revision > best.Moments[^1].Revision;
-            if (isForeign || isNewer)
+            if (moment.AtTime is { } wanted ? isNewer && TimeOf(name) <= wanted : isLocked || isForeign || isNewer)
             {
                 throw new IOException(
-                    "a scheduled backup is newer than the continuous one, or of another cluster. Name the one to "
-                    + $"restore:\n  {folder.Target.Place}/{name}\n  {folder.Target.Place}/{best.Name}");
+                    "a scheduled backup may be newer than the continuous one, or of another cluster. Name the one to "
+                    + $"restore:\n  {folder.Target.Place}/{name}{(isLocked ? " (needs --backup-key-file)" : "")}\n"
+                    + $"  {folder.Target.Place}/{best.Name}");
             }
         }
 
         return true;
     }
+
+    private static DateTimeOffset? TimeOf(string name) => CopyName.Parse(name)?.Time ?? BackupFolder.TimeOf(name);
 
     /// <summary>Calls the function with the path of a plain archive, which may be temporary.</summary>
     private async Task OpenArchiveAsync(Func<string, Task> use, CancellationToken stop)

@@ -115,7 +115,11 @@ internal sealed class BackupCommandTests
             1, "--simulated-nodes", "0", "--continuous-backup", "none", "--backup-key-file", key);
         await SucceedAsync(machines, 1, "backup", $"{folder}/m1-20990101T000000Z.tar");
 
-        await machines.ExpectAsync(2, ["restore", folder], 1, "is newer than the continuous one", "m1-2099");
+        await machines.ExpectAsync(2, ["restore", folder], 1, "be newer than the continuous one", "m1-2099");
+        string[] later = ["restore", folder, "--at", "2099-06-01T00:00:00Z"];
+        await machines.ExpectAsync(2, later, 1, "m1-2099");
+        File.Move($"{folder}/m1-20990101T000000Z.tar", $"{folder}/m1-20010101T000000Z.tar");
+        await machines.ExpectAsync(2, ["restore", folder], 1, "m1-2001", "needs --backup-key-file");
     }
 
     [Test]
