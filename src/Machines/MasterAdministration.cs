@@ -51,15 +51,10 @@ internal sealed class MasterAdministration(ControlPlaneOptions options, HostCont
         return _member = await EtcdInterfaces.StartNodeAsync(WithBump(member), logger, cancellation);
     }
 
-    public Task WaitForKeysAsync(IKeyValueStore store, CancellationToken cancellation)
-    {
-        async Task<bool> IsAloneAsync() =>
-            (await MasterNames.ListAsync(Directory, store, context.Time)).All(name => name == options.Name);
-
-        return options is { RotatesKeys: true, Address: not null, Cluster.EncryptionFile: null }
-            ? new MissedKey(store, Directory, IsAloneAsync, context).WaitAsync(cancellation)
+    public Task WaitForKeysAsync(IKeyValueStore store, CancellationToken cancellation) =>
+        options is { RotatesKeys: true, Address: not null, Cluster.EncryptionFile: null }
+            ? new MissedKey(store, Directory, context).WaitAsync(cancellation)
             : Task.CompletedTask;
-    }
 
     public ApiServerOptions Complete(ApiServerOptions api)
     {

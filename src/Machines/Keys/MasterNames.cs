@@ -26,13 +26,10 @@ internal static class MasterNames
         }
 
         // A master on a loopback address records no version, and so is known only while it runs.
-        return [.. (await ListServingAsync(store)).Union(await ListKeysAsync(store, VersionStore.MasterPrefix))];
+        string[] running = await ListKeysAsync(store, RuleComparison.Prefix);
+        string[] recorded = await ListKeysAsync(store, VersionStore.MasterPrefix);
+        return [.. running.Select(static key => key.Split('@')[0]).Union(recorded)];
     }
-
-    /// <summary>The masters whose API server runs, or has run until some seconds ago.</summary>
-    /// <exception cref="IOException">The store does not respond.</exception>
-    public static async Task<IEnumerable<string>> ListServingAsync(IKeyValueStore store) =>
-        (await ListKeysAsync(store, RuleComparison.Prefix)).Select(static key => key.Split('@')[0]);
 
     /// <exception cref="IOException">The store does not respond.</exception>
     public static async Task<IReadOnlyList<string>> ListArbitersAsync(string directory, TimeProvider time)

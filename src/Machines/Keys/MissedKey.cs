@@ -3,21 +3,20 @@ using Keelson.Base;
 using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Local;
+using Keelson.Hosting.Text;
+
 using static Keelson.Machines.Membership.StoreCalls;
 
 namespace Keelson.Machines.Keys;
 
 /// <summary>
 /// Keeps a master from serving if it has missed a rotation of the Secrets' key, as one does whose disk was reverted. It
-/// would read no Secret, and would write Secrets with a key that the other masters may have dropped.
+/// would read no Secret, would write Secrets with a key that the other masters may have dropped or with none, and would
+/// replace good backups with some that lack the key. Only a person can know that the key is lost for good.
 /// </summary>
-/// <param name="isAlone">Whether the cluster has no other master, so that nobody could give it the key.</param>
-internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Task<bool>> isAlone, HostContext context)
+internal sealed class MissedKey(IKeyValueStore store, string directory, HostContext context)
 {
     public const string Topic = "secrets-key";
-
-    /// <summary>If no master serves by then, all may lack the key. The other objects are still of use.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private static readonly KeyBounds Secrets = KeyBounds.Prefix("/registry/secrets/"u8.ToArray());
 
@@ -27,13 +26,12 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Tas
         var troubles = new Troubles(directory, context.Warnings.WriteLine);
         Trouble? reported = null;
         string? failure = null;
-        long served = context.Time.GetTimestamp();
         while (true)
         {
             try
             {
                 if (await FindLatestKeyAsync(stop) is not { } key || SecretsKeyFile.Has(directory, key)
-                    || await isAlone() || await IsHopelessAsync())
+                    || File.Exists(ConsentPathOf(key)))
                 {
                     troubles.Clear(Topic);
                     return;
@@ -43,7 +41,8 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Tas
                     Topic,
                     $"this master does not serve, because it lacks the key {key} with which the Secrets are encrypted",
                     $"keep a copy of {SecretsKeyFile.PathIn(directory)}, and replace it with the file of a master that "
-                    + "has that key; this master then continues by itself");
+                    + "has that key, or take the file from a backup; this master then continues by itself. If the key "
+                    + $"is lost for good, give these Secrets up with `{ShellLine.Of("touch", ConsentPathOf(key))}`");
                 if (trouble != reported)
                 {
                     troubles.Report(Topic, reported = trouble);
@@ -61,17 +60,9 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, Func<Tas
 
             await Task.Delay(RetryDelays.AfterFailure, context.Time, stop);
         }
-
-        async Task<bool> IsHopelessAsync()
-        {
-            if (reported is null || (await MasterNames.ListServingAsync(store)).Any())
-            {
-                served = context.Time.GetTimestamp();
-            }
-
-            return context.Time.GetElapsedTime(served) > Patience;
-        }
     }
+
+    private string ConsentPathOf(string key) => Path.Combine(directory, $"lost-secrets-key-{key}");
 
     /// <summary>The name of the masters' own key in the Secret that was written last; null if it has none.</summary>
     private async Task<string?> FindLatestKeyAsync(CancellationToken stop)

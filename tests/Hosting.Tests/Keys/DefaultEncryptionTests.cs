@@ -51,35 +51,20 @@ internal sealed class DefaultEncryptionTests : HostFixture
     }
 
     [Test]
-    public async Task Master_ThatLacksTheKeyOfTheSecrets_WaitsForIt_WhileAnotherMasterServes()
+    public async Task Master_ThatLacksTheKeyOfTheSecrets_WaitsUntilAPersonGivesItUp()
     {
         await using ControlPlaneHost plane = await StartAsync(Default);
         await CreateAsync(plane, "first");
-        string reverted = Path.Combine(Root, "reverted");
-        SecretsKeyFile.Write(reverted, [SecretsKeyFile.CreateProvider(), SecretsKeyFile.Plain]);
-        Task WaitAsync(bool isAlone) =>
-            new MissedKey(plane.KeyValues, reverted, () => Task.FromResult(isAlone), new HostContext(Clock))
-                .WaitAsync(default);
-
-        await WaitAsync(isAlone: true);
-        byte[] serving = Encoding.UTF8.GetBytes($"{RuleComparison.Prefix}other@10.0.0.2:6443");
-        await plane.KeyValues.PutAsync(new(serving, Array.Empty<byte>()), default);
-        Task waiting = WaitAsync(isAlone: false);
+        string rebuilt = Directory.CreateDirectory(Path.Combine(Root, "rebuilt")).FullName;
+        Task waiting = new MissedKey(plane.KeyValues, rebuilt, new HostContext(Clock)).WaitAsync(default);
         DateTimeOffset late = Clock.GetUtcNow().AddMinutes(2);
         await AdvanceUntilAsync(5 * Step, () => Clock.GetUtcNow() > late);
         Assert.That(waiting.IsCompleted, Is.False);
 
-        await plane.KeyValues.DeleteRangeAsync(new(KeyBounds.Single(serving)), default);
+        await File.WriteAllTextAsync(Troubles.Find(rebuilt, MissedKey.Topic)!.Advice!.Split("`touch ")[1][..^1], "");
         await AdvanceUntilAsync(Step, () => waiting.IsCompleted);
         await waiting;
-
-        await plane.KeyValues.PutAsync(new(serving, Array.Empty<byte>()), default);
-        waiting = WaitAsync(isAlone: false);
-        await AdvanceUntilAsync(Step, () => Troubles.ReadAll(reverted).Length > 0);
-        SecretsKeyFile.Write(reverted, SecretsKeyFile.Read(Default.DataDirectory));
-        await AdvanceUntilAsync(Step, () => waiting.IsCompleted);
-        await waiting;
-        Assert.That(Troubles.ReadAll(reverted), Is.Empty);
+        Assert.That(Troubles.ReadAll(rebuilt), Is.Empty);
     }
 
     [Test]
@@ -90,7 +75,7 @@ internal sealed class DefaultEncryptionTests : HostFixture
         string[] keys = SecretsKeyFile.Read(Root);
         SecretsKeyFile.Write(Root, [SecretsKeyFile.CreateProvider()]);
         var context = new HostContext(Clock);
-        Task waiting = new MissedKey(plane.KeyValues, Root, () => Task.FromResult(false), context).WaitAsync(default);
+        Task waiting = new MissedKey(plane.KeyValues, Root, context).WaitAsync(default);
         await AdvanceUntilAsync(Step, () => Troubles.Find(Root, MissedKey.Topic) is not null);
         string file = Path.Combine(Root, "saved.backup");
         Task SaveAsync() => new ClusterBackup(context, new Progress<ulong>()).RunAsync(Root, file, default);
