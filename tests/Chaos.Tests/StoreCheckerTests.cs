@@ -68,14 +68,14 @@ internal sealed class StoreCheckerTests
         Assert.That(findings.Results.Single().State, Is.EqualTo(state));
     }
 
-    [TestCase(1, GuaranteeState.Held)]
-    [TestCase(100, GuaranteeState.NotExercised)]
-    public void Calls_ThatHangWhileWritesAreServed_HoldNothing(int lastWrite, GuaranteeState state)
+    [TestCase(30, GuaranteeState.Held)]
+    [TestCase(0.5, GuaranteeState.NotExercised)]
+    public void Calls_ThatHangWhileWritesAreServed_HoldNothing(double writesLater, GuaranteeState state)
     {
-        static Call At(int second, Operation request, bool isServed) =>
-            new(second, 0, request, second * TimeSpan.TicksPerSecond)
+        static Call At(double second, Operation request, bool isServed) =>
+            new(0, 0, request, TimeSpan.FromSeconds(second).Ticks)
             {
-                EndedAt = (second * TimeSpan.TicksPerSecond) + (isServed ? 1 : Recorder.Timeout.Ticks),
+                EndedAt = TimeSpan.FromSeconds(second).Ticks + (isServed ? 1 : Recorder.Timeout.Ticks),
                 Outcome = isServed ? CallOutcome.Answered : CallOutcome.Unknown,
                 Result = isServed ? new OperationResult() : null,
             };
@@ -84,8 +84,10 @@ internal sealed class StoreCheckerTests
         var lasting = new LastingRefusals(static _ => true);
         IEnumerable<Call> questions = Enumerable.Range(0, 20)
             .Select(static second => At(second, new Operation.LeaseTimeToLive(1, Keys: false), second == 0));
+        IEnumerable<Call> writes = Enumerable.Range(0, 20)
+            .Select(second => At(second + writesLater, new Operation.Put("a", "1"), isServed: true));
 
-        CallKinds.Count(findings, lasting, [.. questions, At(lastWrite, new Operation.Put("a", "1"), true)]);
+        CallKinds.Count(findings, lasting, [.. questions, .. writes]);
         lasting.Report(findings);
 
         Assert.That(findings.Results.Single(each => each.Guarantee == Guarantee.Leases).State, Is.EqualTo(state));

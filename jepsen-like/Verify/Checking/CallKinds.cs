@@ -14,14 +14,18 @@ internal static class CallKinds
 
     public static void Count(Findings findings, LastingRefusals lasting, IReadOnlyList<Call> calls)
     {
-        long lastWrite = calls.Where(static call => call is { Succeeded: true, Request: Operation.Put })
-            .Select(static call => call.Invoked).DefaultIfEmpty().Max();
+        long[] writes =
+            [.. from call in calls where call.Succeeded && RevisionOrder.IsKnownChange(call) select call.EndedAt];
+        Array.Sort(writes);
+        int PlaceOf(long time) => Array.BinarySearch(writes, time);
+
         // An error that the model knows is judged as a result.
         foreach (Call call in calls.Where(static call => call.Succeeded || call.Result is null))
         {
             bool hasTimedOut = !call.Succeeded && call.EndedAt - call.Invoked > Recorder.Timeout.Ticks / 2;
-            // A busy machine explains a timeout, unless the store went on to serve writes.
-            bool isExcused = hasTimedOut && call.EndedAt > lastWrite;
+            // A busy machine explains a timeout, unless the store has served a write in the middle of it.
+            long margin = (call.EndedAt - call.Invoked) / 4;
+            bool isExcused = hasTimedOut && PlaceOf(call.Invoked + margin) == PlaceOf(call.EndedAt - margin);
             Guarantee guarantee = call.Request switch
             {
                 Operation.Txn => Guarantee.Transactions,

@@ -40,9 +40,10 @@ internal sealed class MissedKey(IKeyValueStore store, string directory, HostCont
                 var trouble = new Trouble(
                     Topic,
                     $"this master does not serve, because it lacks the key {key} with which the Secrets are encrypted",
-                    $"keep a copy of {SecretsKeyFile.PathIn(directory)}, and replace it with the file of a master that "
-                    + "has that key, or take the file from a backup; this master then continues by itself. If the key "
-                    + $"is lost for good, give these Secrets up with `{ShellLine.Of("touch", ConsentPathOf(key))}`");
+                    "take the line of that key from another master or a backup, and make it the first provider in "
+                    + $"{SecretsKeyFile.PathIn(directory)}, or copy the whole file if there is none; this master then "
+                    + "continues by itself. If the key is lost for good, give these Secrets up with "
+                    + $"`{ShellLine.Of("touch", ConsentPathOf(key))}`");
                 if (trouble != reported)
                 {
                     troubles.Report(Topic, reported = trouble);
