@@ -4,7 +4,6 @@ using Keelson.Etcd;
 using Keelson.Hosting;
 using Keelson.Hosting.Local;
 using Keelson.Hosting.Text;
-
 using static Keelson.Machines.Membership.StoreCalls;
 
 namespace Keelson.Machines.Keys;
