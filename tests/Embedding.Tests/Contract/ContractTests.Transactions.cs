@@ -80,8 +80,8 @@ public sealed partial class ContractTests
             async tx =>
             {
                 await tx.GetAsync(book.Orders, "1");
-                await other.Orders.PutAsync("2", Ada with { Day = 9 });
-                await OrderBook.Plain(_other).DeleteAsync("3");
+                await OtherCaller.RunAsync(() => other.Orders.PutAsync("2", Ada with { Day = 9 }).AsTask());
+                await OtherCaller.RunAsync(() => OrderBook.Plain(_other).DeleteAsync("3").AsTask());
                 await NoteAsync(tx);
                 tx.Delete(book.Orders, "1");
                 tx.Put(book.Orders, "2", Ada with { Day = 5 });

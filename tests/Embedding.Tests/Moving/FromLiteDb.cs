@@ -10,6 +10,6 @@ internal static class FromLiteDb
     {
         old.UtcDate = true;
         StoreCollection<Ship> ships = store.GetCollection<Ship>("ships/");
-        await ships.LoadAsync(old.GetCollection<Ship>("ships").FindAll(), ship => ship.Id);
+        await ships.LoadAsync(old.GetCollection<Ship>("ships").FindAll().ToList(), ship => ship.Id);
     }
 }
