@@ -174,6 +174,8 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
         }
 
         routine.SettleFormer();
+        // With an emptied or restored directory, the member would refuse the flag.
+        survivor.Flags = survivor.Flags with { ForceNewCluster = false };
     }
 
     private void Restore(HistoryMachine machine, SimulatedDisk backup, string list, string token)
