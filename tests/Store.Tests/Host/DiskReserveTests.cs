@@ -97,6 +97,8 @@ internal sealed class DiskReserveTests
         await using var store = new SmallDiskStore();
         int stored = await store.FillAsync("key-");
         long capacity = store.Disk.CapacityBytes;
+        // The store may have freed space since the refusal, and only a low disk makes a deletion cause a checkpoint.
+        store.Disk.CapacityBytes -= Math.Max(0, store.Disk.FreeBytes - (SmallDiskStore.ReserveBytes * 3 / 4));
         // The end of a checkpoint is a moment without a write for which space was already counted.
         store.Disk.Faults = call =>
         {
