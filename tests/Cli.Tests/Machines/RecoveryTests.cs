@@ -69,7 +69,7 @@ internal sealed class RecoveryTests
         };
         await third.CallAsync("Maintenance/Alarm", alarm, AlarmResponse.Parser);
 
-        await machines.ExpectStatusAsync(1, 1, $"`keelson leave m3 --data-dir {machines.DirectoryOf(1)}` ends");
+        await machines.ExpectStatusAsync(1, 1, $"`keelson leave m3 --data-dir {machines.DirectoryOf(1)}` clears");
         (int code, string text) = await machines.RunAsync(1, "leave", "m3");
         Assert.That(code, Is.Zero, text);
         await CreateAsync(machines, 1);

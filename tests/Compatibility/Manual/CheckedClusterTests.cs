@@ -57,13 +57,13 @@ internal sealed partial class CheckedClusterTests : PageFixture
         _master.Write("objects.yaml", Objects);
         _master.Await("kubectl get serviceaccount default");
         _master.Run("kubectl apply -f objects.yaml", "kubectl wait -n ingress pod web --for condition=Ready");
-        _master.Await("keelson status | grep 'default/stuck cannot start on m2.*absent'");
+        _master.Await("(keelson status || true) | grep 'WARN.*default/stuck cannot start on m2.*absent'");
         Assert.That(
-            _master.Run("keelson status"),
+            _master.Try("keelson status").Output,
             Does.Contain("pods resolve a Service's name on m1, m2").And.Contain("it responds on m1, m2")
                 .And.Contain("pass between 1 pair of nodes").And.Contain("true for 1 pod")
                 .And.Contain("one takes connections on m1, m2").And.Contain("a trial pod starts on m1, m2")
-                .And.Contain("a new one works on m1, m2").And.EndWith("not everything could be checked.\n"));
+                .And.Contain("a new one works on m1, m2").And.EndWith("0 faults, 2 warnings.\n"));
         Assert.That(_node.Run("keelson status"), Does.Contain("pods reach a Service on m2"));
         _master.Run("! kubectl get all,leases,endpointslices,events -A | grep check", "! ip link | grep keel");
         _node.Run("! ls /var/log/pods | grep trial", "! find /sys/fs/cgroup -name '*keelson?trial*' | grep .");
