@@ -78,6 +78,7 @@ internal sealed partial class CheckedClusterTests : PageFixture
             _master.Try("keelson status").Output, Does.Match("FAULT +pod network +cut off .*: ingress/web on m2"));
         _master.Await("kubectl get --raw /metrics | grep 'keelson_status_findings{severity=\"fault\"'");
         _master.Run("kubectl delete namespace ingress --wait=false", "kubectl delete pod stuck --wait=false");
+        _master.Run("kubectl delete networkpolicy none");
         _master.Await("keelson status | grep 'All is well'");
     }
 
