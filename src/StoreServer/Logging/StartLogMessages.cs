@@ -26,6 +26,13 @@ internal static partial class StartLogMessages
         + "cluster again, delete the named file and restart")]
     public static partial void IgnoredForce(this ILogger logger, string file);
 
+    [LoggerMessage(
+        252,
+        LogLevel.Warning,
+        "ignored --force-new-cluster, because the cluster that an earlier forced start has begun still works. Remove "
+        + "the flag. To force another cluster, stop the other members, and start this one once without the flag")]
+    public static partial void IgnoredForceBesideMembers(this ILogger logger);
+
     [LoggerMessage(163, LogLevel.Error, "this member has no leader, and members with another log have one")]
     public static partial void MayBeStale(this ILogger logger, string reason);
 

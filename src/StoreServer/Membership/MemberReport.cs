@@ -84,6 +84,11 @@ internal sealed record MemberReport
     public bool SharesGeneration(MemberReport other) =>
         Cluster == other.Cluster && Generation.Id == other.Generation.Id;
 
+    /// <summary>Whether its cluster works. A majority without a leader is only in the middle of an election.</summary>
+    /// <param name="heard">The members that have responded, including this one.</param>
+    public bool WorksWith(IEnumerable<MemberReport> heard) =>
+        HasLeader || 2 * heard.Count(SharesGeneration) > Voters.Count();
+
     /// <summary>Whether this member's generation was restored or forced from the other's, directly or not.</summary>
     public bool DescendsFrom(MemberReport other) => Generation.Id != 0 && !SharesGeneration(other)
         && (other.Generation.Id == 0 ? other.Lineage.Any(Lineage.Contains) : Lineage.Contains(other.Generation.Id));

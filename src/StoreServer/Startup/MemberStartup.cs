@@ -67,6 +67,11 @@ internal sealed class MemberStartup(StoreServerOptions options, MemberPlatform p
             platform.Logger.ReplacedMember($"{start.Origin.Identity.Member}");
         }
 
+        if (options.ForceNewCluster && decision.Step is (StartStep.Resume or StartStep.Repair))
+        {
+            platform.Logger.IgnoredForceBesideMembers();
+        }
+
         platform.Logger.Decided($"{decision.Case}", $"{start.Origin.Generation}");
         return start;
     }

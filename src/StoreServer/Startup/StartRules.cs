@@ -1,3 +1,4 @@
+using Keelson.StoreServer.Membership;
 using Keelson.StoreServer.Options;
 
 namespace Keelson.StoreServer.Startup;
@@ -26,7 +27,7 @@ internal static class StartRules
 
     private static StartDecision DecideCase(MemberFacts facts, Survey survey)
     {
-        if (facts.Options.ForceNewCluster && !facts.IsRunning && DecideForced(facts) is { } forced)
+        if (facts.Options.ForceNewCluster && !facts.IsRunning && DecideForced(facts, survey) is { } forced)
         {
             return forced;
         }
@@ -51,8 +52,8 @@ internal static class StartRules
             ?? FoundingRules.Decide(facts, survey);
     }
 
-    /// <summary>Null for a directory that has never had a member, where the flag means nothing.</summary>
-    private static StartDecision? DecideForced(MemberFacts facts)
+    /// <summary>Null if the directory has never had a member, or if the flag is left from an earlier start.</summary>
+    private static StartDecision? DecideForced(MemberFacts facts, Survey survey)
     {
         bool hadCluster = facts.Peers.Count > 0 || facts.Loss is not null || facts.Verdict is not null;
         bool hasData = facts.Content.HasEntries || facts.Content.Backup != 0;
@@ -65,6 +66,22 @@ internal static class StartRules
         if (facts is { Content: { HasEntries: false, Backup: not 0 }, Origin.FirstMembers.Count: > 1 })
         {
             return new StartDecision(StartCase.WrongData, StartAdvice.RestoredAmongOthers(facts));
+        }
+
+        // A flag that was forgotten under 0.6.0, or that a deployment tool has put back, comes without a ForceNote.
+        if (facts is { Own.Generation.Kind: GenerationKind.Forced, Peers.Count: > 0, Verdict: null }
+            && !facts.Options.IsForceTransient)
+        {
+            MemberReport[] fellows = [.. survey.Members.Where(facts.IsOf)];
+            if (fellows.Any(each => each.WorksWith(fellows) && facts.FindPlace(each, survey) is not null))
+            {
+                return null;
+            }
+
+            if (survey.Waited < ListeningTime)
+            {
+                return new StartDecision(StartCase.Listening);
+            }
         }
 
         return facts.Origin is not null || hadCluster ? new StartDecision(StartCase.Forced) : null;

@@ -40,10 +40,7 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
             return decision;
         }
 
-        ILookup<bool, MemberReport> heard = survey.Replies.Select(static reply => reply.Report)
-            .DistinctBy(static each => (each.Cluster, each.Self))
-            .Where(static each => each.HasEntries)
-            .ToLookup(each => IsFellow(each, facts));
+        ILookup<bool, MemberReport> heard = survey.Members.ToLookup(each => IsFellow(each, facts));
         bool isInUse = facts.Succession is not null && heard[true].Any(static fellow => fellow.HasLeader);
         if (isInUse)
         {
@@ -55,9 +52,8 @@ internal sealed record Succession(IReadOnlyList<string> Urls)
             return new StartDecision(StartCase.Listening);
         }
 
-        // A majority without a leader is only in the middle of an election.
-        bool isCopy = heard[false].Any(other => facts.FindPlace(other, survey) is not null
-            && (other.HasLeader || 2 * heard[false].Count(other.SharesGeneration) > other.Voters.Count()));
+        bool isCopy = heard[false]
+            .Any(other => facts.FindPlace(other, survey) is not null && other.WorksWith(heard[false]));
         return decision with { Succession = isCopy ? Copy : At(facts) };
     }
 

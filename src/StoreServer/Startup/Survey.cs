@@ -32,6 +32,11 @@ internal sealed record Survey
     /// </summary>
     public TimeSpan SinceFirstCluster { get; init; }
 
+    /// <summary>The members with entries that have responded, each of them once.</summary>
+    public IEnumerable<MemberReport> Members => Replies.Select(static reply => reply.Report)
+        .DistinctBy(static each => (each.Cluster, each.Self))
+        .Where(static each => each.HasEntries);
+
     public PeerReply? FindAt(IEnumerable<string> urls) =>
         Replies.FirstOrDefault(reply => PeerUrls.Overlap([$"{reply.Url}"], urls));
 }

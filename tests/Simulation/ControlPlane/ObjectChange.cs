@@ -8,7 +8,6 @@ using Keelson.Objects.CoordinationV1;
 using Keelson.Objects.CoreV1;
 using Keelson.Objects.DiscoveryV1;
 using Keelson.Objects.MetaV1;
-
 using StoredValue = Keelson.Etcd.StoredValue;
 using WatchEvent = Keelson.Etcd.WatchEvent;
 

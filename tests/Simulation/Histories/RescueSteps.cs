@@ -19,6 +19,7 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
 
     private (SimulatedDisk Disk, HashSet<string> Keys)? _backup;
     private bool _hasForgotten;
+    private bool _hasForced;
 
     /// <summary>
     /// Most steps leave the last backup as it is, so it is old when it is restored, or is restored twice.
@@ -154,7 +155,9 @@ internal sealed class RescueSteps(HistoryStage stage, OperatedCluster cluster, R
     public void Force(HistoryMachine survivor, HashSet<string> keys)
     {
         stage.Tell($"force {survivor}");
-        cluster.Stop(stage.OneIn(2) ? cluster.Running : [survivor]);
+        // Beside the working cluster of an earlier forced start, the flag counts as left over.
+        cluster.Stop(stage.OneIn(2) || _hasForced ? cluster.Running : [survivor]);
+        _hasForced = true;
         cluster.Members.ForEach(static machine => machine.Log.Clear());
         List<HistoryMachine> former = cluster.Members.FindAll(machine => machine != survivor);
         former.ForEach(cluster.Dismiss);

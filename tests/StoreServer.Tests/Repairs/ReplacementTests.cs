@@ -152,7 +152,7 @@ internal sealed class ReplacementTests
     }
 
     [Test]
-    public async Task ForceNewCluster_LeftInTheFlagsOfAClusterThatHasGrownAgain_IsIgnored()
+    public async Task ForceNewCluster_LeftInTheFlagsOfAClusterThatHasGrownAgain_IsIgnored([Values] bool isNoted)
     {
         await using DiskCluster cluster = await StartAsync();
         await LoseTwoAsync(cluster);
@@ -167,6 +167,11 @@ internal sealed class ReplacementTests
 
         await survivor.StopAsync();
         Assert.That(await cluster[0].PutAsync("later", "write"), Is.EqualTo(RpcStatus.OK));
+        if (!isNoted)
+        {
+            survivor.Delete("forced");
+        }
+
         await survivor.StartAsync();
 
         await survivor.ExpectAsync("later", "write");

@@ -125,6 +125,18 @@ internal sealed class StartRulesTests
         MemberFacts forced = Used with { IsRunning = false, Options = Flags with { ForceNewCluster = true } };
         yield return Case("forced", StartCase.Forced, forced, Hears());
         yield return Case("forced restore", StartCase.WrongData, Restored with { Options = forced.Options }, Hears());
+        yield return Case("forced beside its cluster", StartCase.Forced, forced, Hears(Leader));
+        MemberFacts again = forced with
+        {
+            Own = forced.Own with { Generation = Force },
+            Peers = [new Peer(Id(2), [Url(2)])],
+        };
+        MemberReport voter = Of(2) with { Generation = Force, HasLeader = false };
+        yield return Case("flag left, not asked yet", StartCase.Listening, again, Survey.None);
+        yield return Case("flag left, a leader", StartCase.Intact, again, Hears(Leader with { Generation = Force }));
+        yield return Case("flag left, an election", StartCase.Intact, again, Hears(voter, voter with { Self = Id(3) }));
+        yield return Case("forced again, a minority", StartCase.Forced, again, Hears(voter));
+        yield return Case("forced again, silence", StartCase.Forced, again, Hears());
     }
 
     private static IEnumerable<TestCaseData> BesideARestore()
