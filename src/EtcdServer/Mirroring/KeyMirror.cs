@@ -12,6 +12,9 @@ namespace Keelson.EtcdServer.Mirroring;
 internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, MirrorOptions options)
 {
     private const int NamedKeysMax = 5;
+    private const int KeysPerReport = 10_000;
+    private const string ReplaceAdvice =
+        "with --replace its keys become those of the source, and what the source lacks is deleted";
 
     /// <summary>How long to wait for changes before checking the leases and whether to finish.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -91,16 +94,25 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
     /// <summary>False if all keys have to be copied again.</summary>
     private async Task<bool> MayResumeAsync(CancellationToken cancellationToken)
     {
-        async Task RenewAsync() => await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
+        using RangeReply now = await QuerySourceAsync(cancellationToken);
+        long compared = 0;
+        async Task PassAsync()
+        {
+            await RestoreAsync(await _leases.RenewAsync(cancellationToken), cancellationToken);
+            if (++compared % KeysPerReport == 0)
+            {
+                options.Progress?.Report(
+                    Progress() with { IsChecking = true, Compared = Math.Min(compared, now.Count), Total = now.Count });
+            }
+        }
 
-        var check = new ResumeCheck(source, target, options.Keys, _isGiven ? null : _target.Authorship, RenewAsync);
-        string? gap = await check.FindGapAsync(_reached, cancellationToken);
+        var check = new ResumeCheck(source, target, options.Keys, _isGiven ? null : _target.Authorship, PassAsync);
+        string? gap = await check.FindGapAsync(_reached, now.Header.Revision, cancellationToken);
         if (gap is not null && !options.Replaces)
         {
             throw new MirrorException(
-                $"expected the target to have what the source had at revision {_reached}, but {gap}. One of them may "
-                + "have been restored or emptied, and the target may have the last copy of some keys: save a backup "
-                + "of it. With --replace its keys become those of the source, and what the source lacks is deleted");
+                $"expected the target to have what the source had at revision {_reached}, but {gap}. The target may "
+                + $"have the last copy of some keys, so save a backup of it; {ReplaceAdvice}");
         }
 
         return gap is null;
@@ -134,9 +146,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         long count = await _target.CountAsync(options.Keys.Target, cancellationToken);
         if (count > 0)
         {
-            throw new MirrorException(
-                $"the target has {count} keys already; with --replace they become those of the source, and what the "
-                + "source lacks is deleted");
+            throw new MirrorException($"the target has {count} keys already; {ReplaceAdvice}");
         }
     }
 
@@ -218,8 +228,7 @@ internal sealed class KeyMirror(IKeyValueStore source, IKeyValueStore target, Mi
         string rest = count > named.Count ? $" and {count - named.Count} more" : "";
         return new MirrorException(
             "the target has keys that differ from the source, and that this mirror is not known to have written: "
-            + $"{keys}{rest}; with --replace its keys become those of the source, and what the source lacks is "
-            + "deleted");
+            + $"{keys}{rest}; {ReplaceAdvice}");
     }
 
     private async Task FollowAsync(Task finish, CancellationToken cancellationToken)

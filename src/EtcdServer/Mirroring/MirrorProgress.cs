@@ -10,6 +10,9 @@ public sealed record MirrorProgress(Revision Revision, long Written)
     /// <summary>While existing keys are copied: how many of the source's were compared. Null afterwards.</summary>
     public long? Compared { get; init; }
 
+    /// <summary>Whether the keys are only compared, to check that the mirror may resume.</summary>
+    public bool IsChecking { get; init; }
+
     /// <summary>How many keys there are to copy.</summary>
     public long Total { get; init; }
 

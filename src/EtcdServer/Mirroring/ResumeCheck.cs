@@ -10,60 +10,73 @@ namespace Keelson.EtcdServer.Mirroring;
 /// claims that: either side may have been restored or emptied since, and has the same cluster ID afterwards.
 /// </summary>
 /// <param name="authorship">Excuses the values of the target's other clients; null if nothing may differ.</param>
-/// <param name="renew">Is called between the keys, because the check may take longer than many leases live.</param>
+/// <param name="passed">Is called after each key, because the check may take longer than many leases live.</param>
 internal sealed class ResumeCheck(
-    IKeyValueStore source, IKeyValueStore target, MirrorKeys keys, MirrorAuthorship? authorship, Func<Task> renew)
+    IKeyValueStore source, IKeyValueStore target, MirrorKeys keys, MirrorAuthorship? authorship, Func<Task> passed)
 {
-    /// <summary>
-    /// A restore raises the revision by more than this and compacts: Keelson's always, and etcd's with the flags that
-    /// its guide to disaster recovery recommends. Keys that the source then lacks were lost, and not deleted.
-    /// </summary>
-    private const long JumpMin = 10_000_000;
+    private const string Restored = "One of them may have been restored or emptied";
 
-    /// <returns>What contradicts the claim; null if nothing does.</returns>
-    public async Task<string?> FindGapAsync(Revision reached, CancellationToken cancellationToken)
+    /// <param name="now">The source's current revision.</param>
+    /// <returns>What contradicts the claim, and what may have caused it; null if nothing does.</returns>
+    public async Task<string?> FindGapAsync(Revision reached, Revision now, CancellationToken cancellationToken)
     {
         // To a server, 0 means the current revision.
         reached = new Revision(Math.Max(reached.Value, 1));
-        Revision now = (await ReadRevisionAsync(default, cancellationToken)).GetValueOrDefault();
         if (now < reached)
         {
-            return $"the source has no revision {reached}";
+            return $"the source has no revision {reached}. {Restored}";
         }
 
-        Revision compared = await ReadRevisionAsync(reached, cancellationToken) is null ? now : reached;
-        await foreach (KeyComparison key in KeyDifference.FindAsync(source, compared, target, keys, cancellationToken))
+        bool isCompacted = await IsCompactedAsync(reached, cancellationToken);
+        await foreach (KeyComparison key in KeyDifference.FindAsync(
+            source, isCompacted ? now : reached, target, keys, cancellationToken))
         {
-            await renew();
+            await passed();
             // Keys with a lease end at each side by themselves.
-            if (key.Change is not null && (key.Wanted ?? key.Old)!.Lease == default && !await IsExplainedAsync(key))
+            if (key.Change is null || (key.Wanted ?? key.Old)!.Lease != default)
             {
-                return $"the key {Encoding.UTF8.GetString(ChangeBatch.KeyOf(key.Change).Span)} differs";
+                continue;
+            }
+
+            // After a compaction, nothing tells a key that was deleted from one that a restore has lost.
+            bool isLater = isCompacted
+                ? key.Wanted?.ModRevision > reached
+                : await ChangesLaterAsync(key, reached, cancellationToken);
+            if (!isLater && !await IsForeignAsync(key.Old, cancellationToken))
+            {
+                string name = Encoding.UTF8.GetString(ChangeBatch.KeyOf(key.Change).Span);
+                return isCompacted && key.Wanted is null
+                    ? $"the source has compacted that revision and lacks the key {name}. The key was either deleted "
+                        + "or lost in a restore"
+                    : $"the key {name} differs. {Restored}";
             }
         }
 
         return null;
-
-        async ValueTask<bool> IsExplainedAsync(KeyComparison key)
-        {
-            // A revision that needs several transactions may have been interrupted, and is then repeated.
-            StoredValue? latest = compared != reached ? key.Wanted : await ReadAsync(key.Change!, cancellationToken);
-            bool isDeleted = compared == reached ? key.Wanted is not null : now.Value - reached.Value < JumpMin;
-            return (latest is null ? isDeleted : latest.ModRevision > reached)
-                || (key.Old is { } old && authorship is not null
-                    && !await authorship.IsOwnAsync(old, cancellationToken));
-        }
     }
 
-    /// <returns>The source's current revision; null if it has compacted <paramref name="readable"/>.</returns>
-    private async Task<Revision?> ReadRevisionAsync(Revision readable, CancellationToken cancellationToken)
+    /// <summary>A revision that needs several transactions may have been interrupted, and is then repeated.</summary>
+    private async ValueTask<bool> ChangesLaterAsync(
+        KeyComparison key, Revision reached, CancellationToken cancellationToken) =>
+        await ReadAsync(key.Change!, cancellationToken) is { } latest
+            ? latest.ModRevision > reached
+            : key.Wanted is not null;
+
+    private async ValueTask<bool> IsForeignAsync(StoredValue? value, CancellationToken cancellationToken) =>
+        value is not null && authorship is not null && !await authorship.IsOwnAsync(value, cancellationToken);
+
+    private async Task<bool> IsCompactedAsync(Revision revision, CancellationToken cancellationToken)
     {
-        var count = new RangeCommand(keys.Source) { Revision = readable, CountOnly = true };
-        RpcResult<RangeReply> result = await source.RangeAsync(count, cancellationToken);
+        // Any key of the range will do, and one is cheaper to count than all.
+        var read = new RangeCommand(KeyBounds.Single(keys.Source.Key)) { Revision = revision, CountOnly = true };
+        RpcResult<RangeReply> result = await source.RangeAsync(read, cancellationToken);
         using RangeReply? reply = result.Value;
-        return result.Status == EtcdErrors.Compacted
-            ? null
-            : (reply ?? throw MirrorException.Of("source", result.Status)).Header.Revision;
+        if (reply is null && result.Status != EtcdErrors.Compacted)
+        {
+            throw MirrorException.Of("source", result.Status);
+        }
+
+        return reply is null;
     }
 
     private ValueTask<StoredValue?> ReadAsync(TxnOperation change, CancellationToken cancellationToken)

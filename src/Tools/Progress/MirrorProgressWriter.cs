@@ -32,7 +32,8 @@ internal sealed class MirrorProgressWriter(TextWriter output, TimeProvider time)
     }
 
     public static string Format(MirrorProgress value) => value.Compared is { } compared
-        ? string.Create(CultureInfo.InvariantCulture, $"copying: {compared} of {value.Total} keys")
+        ? (value.IsChecking ? "checking" : "copying")
+            + string.Create(CultureInfo.InvariantCulture, $": {compared} of {value.Total} keys")
         : $"following: revision {value.Revision}{(value.IsUpToDate ? ", up to date" : "")}"
             + (value.HasSameRevisions ? ", same revisions" : "");
 }

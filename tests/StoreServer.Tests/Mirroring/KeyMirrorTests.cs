@@ -181,7 +181,7 @@ public sealed class KeyMirrorTests
         await MirrorAsync(first);
 
         MirrorException? refusal = await Assert.ThrowsAsync<MirrorException>(() => MirrorAsync(second));
-        Assert.That(refusal!.Message, Does.Contain("the key jumped/a differs"));
+        Assert.That(refusal!.Message, Does.Contain("lacks the key jumped/a"));
         Assert.That(await ReadAsync(_target, "jumped/"), Is.EqualTo("jumped/a=1"));
     }
 
@@ -221,7 +221,7 @@ public sealed class KeyMirrorTests
         await PutAsync(_source, "compacted/a", "1");
         await PutAsync(_source, "compacted/b", "1");
         await RunAsync("compacted/");
-        await DeleteAsync(_source, "compacted/a");
+        await PutAsync(_source, "compacted/a", "2");
         Revision last = await PutAsync(_source, "compacted/c", "3");
         await _source.CompactAsync(last, CancellationToken.None);
         MirrorException? lost = await Assert.ThrowsAsync<MirrorException>(() => RunAsync("compacted/"));
@@ -229,7 +229,24 @@ public sealed class KeyMirrorTests
         Assert.That(lost.Message, Does.Contain("is compacted; comparing all keys instead"));
         MirrorProgress end = await RunAsync("compacted/");
         Assert.That(end.Written, Is.EqualTo(2));
-        Assert.That(await ReadAsync(_target, "compacted/"), Is.EqualTo("compacted/b=1 compacted/c=3"));
+        Assert.That(await ReadAsync(_target, "compacted/"), Is.EqualTo("compacted/a=2 compacted/b=1 compacted/c=3"));
+    }
+
+    /// <summary>A source that was restored with a small rise of its revision looks the same.</summary>
+    [Test]
+    public async Task Mirror_BehindACompaction_DeletesOnlyWithPermission()
+    {
+        await PutAsync(_source, "lacking/a", "1");
+        await RunAsync("lacking/");
+        await DeleteAsync(_source, "lacking/a");
+        await _source.CompactAsync(await PutAsync(_source, "lacking/b", "2"), CancellationToken.None);
+        MirrorException? refused = await Assert.ThrowsAsync<MirrorException>(() => RunAsync("lacking/"));
+        Assert.That(refused!.IsTransient, Is.False);
+        Assert.That(refused.Message, Does.Contain("lacks the key lacking/a. The key was either deleted or lost"));
+        Assert.That(await ReadAsync(_target, "lacking/"), Is.EqualTo("lacking/a=1"));
+
+        await RunAsync("lacking/", static options => options with { Replaces = true });
+        Assert.That(await ReadAsync(_target, "lacking/"), Is.EqualTo("lacking/b=2"));
     }
 
     [Test]
@@ -267,7 +284,7 @@ public sealed class KeyMirrorTests
 
     /// <summary>The copy takes several transactions, and others write elsewhere on the target.</summary>
     [Test]
-    public async Task Mirror_BehindACompaction_DeletesItsOwnKeys([Values] bool isTargetCompacted)
+    public async Task Mirror_BehindACompaction_OverwritesItsOwnKeys([Values] bool isTargetCompacted)
     {
         string prefix = $"own-{isTargetCompacted}/";
         for (int index = 0; index < 50; index++)
@@ -282,11 +299,14 @@ public sealed class KeyMirrorTests
             await _target.CompactAsync(last, CancellationToken.None);
         }
 
-        await _source.DeleteRangeAsync(
-            new DeleteRangeCommand(KeyBounds.Prefix(Encoding.UTF8.GetBytes(prefix))), CancellationToken.None);
+        for (int index = 0; index < 50; index++)
+        {
+            await PutAsync(_source, $"{prefix}{index:00}", "2");
+        }
+
         await CompactSourceAsync(prefix);
         await RunAsync(prefix);
-        Assert.That(await ReadAsync(_target, prefix), Is.Empty);
+        Assert.That(await ReadAsync(_target, prefix), Is.EqualTo(await ReadAsync(_source, prefix)));
     }
 
     [Test]
