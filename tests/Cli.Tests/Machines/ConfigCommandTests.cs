@@ -99,6 +99,8 @@ internal sealed class ConfigCommandTests
         await machines.JoinAsync(3, "join");
 
         await Task.WhenAll(Enumerable.Range(1, 5).Select(machine => AwaitAsync(machine, "event-ttl +2h +the cluster")));
+        // m3 shows the setting before its restart is over, so the first repetition may still wait for m3.
+        await machines.ExpectAsync(1, SetEventTtl, 0);
         await machines.ExpectAsync(1, SetEventTtl, 0, "No machine needs a restart");
 
         Task AwaitAsync(int machine, string row) => machines.UntilAsync(
