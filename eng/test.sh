@@ -75,7 +75,8 @@ part_long() {
 # On the .NET runtime, these tests' clusters would spend most of their time limits on compiling.
 part_slow() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson
-    local suites
+    # The upgrades of whole clusters run one after the other, and take about an hour.
+    local suites suite_seconds_max=7200
     provide_native_program
     mapfile -t suites < <(suites_with "$(category Slow)")
     run_suites 'cat == Slow' "${suites[@]}"
@@ -90,7 +91,7 @@ part_simulation() {
 # All tests that start the program run again, with the one that users get.
 part_native() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson
-    local suites
+    local suites suite_seconds_max=4800
     provide_native_program
     provide_release
     mapfile -t suites < <(suites_with "$(category Native)|KEELSON_PROGRAM")
