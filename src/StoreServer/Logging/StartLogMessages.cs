@@ -30,7 +30,7 @@ internal static partial class StartLogMessages
         252,
         LogLevel.Warning,
         "ignored --force-new-cluster, because the cluster that an earlier forced start has begun still works. Remove "
-        + "the flag. To force another cluster, stop the other members, and start this one once without the flag")]
+        + "the flag. To force another cluster, stop the other members, delete the file `forced`, and restart this one")]
     public static partial void IgnoredForceBesideMembers(this ILogger logger);
 
     [LoggerMessage(163, LogLevel.Error, "this member has no leader, and members with another log have one")]
