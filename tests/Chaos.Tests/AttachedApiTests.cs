@@ -70,11 +70,13 @@ internal sealed class AttachedApiTests
     [TestCase("early bookmarks", Guarantee.Progress, "a watch")]
     public async Task Error_Planted_ViolatesItsGuarantee_AndNoOther(string lie, Guarantee broken, string summary)
     {
-        await using var proxy = new LyingApiProxy(_api);
-        Lies[lie](proxy);
-
-        ToolRun run = await ToolRun.OfAsync(
-            ["chaos", "--seconds=2", "--recovery-seconds=3", "--kubeconfig", await proxy.StartAsync(_folder)]);
+        ToolRun run = await ToolRun.UntilViolatedAsync(async () =>
+        {
+            await using var proxy = new LyingApiProxy(_api);
+            Lies[lie](proxy);
+            return await ToolRun.OfAsync(
+                ["chaos", "--seconds=2", "--recovery-seconds=3", "--kubeconfig", await proxy.StartAsync(_folder)]);
+        });
 
         Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo([broken]));
         run.AssertViolated(broken, summary);

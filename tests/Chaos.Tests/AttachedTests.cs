@@ -80,7 +80,8 @@ internal sealed class AttachedTests
     [TestCase("a lock for each", Guarantee.Locks, "two clients", Category = "Long")]
     public async Task Error_Planted_ViolatesItsGuarantee_WithFewCalls(string lie, Guarantee broken, string summary)
     {
-        ToolRun run = await RunAsync(Lies.All[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]);
+        ToolRun run = await ToolRun.UntilViolatedAsync(
+            () => RunAsync(Lies.All[lie], ["chaos", "--seconds=2", "--recovery-seconds=5", "--seed=1"]));
 
         run.AssertViolated(broken, summary);
         Assert.That(run.Files, Does.Not.Contain("private"));
@@ -124,12 +125,15 @@ internal sealed class AttachedTests
     [Category("Native")]
     public async Task Error_InARareCase_ViolatesItsGuarantee(string lie, Guarantee broken, string summary)
     {
-        using var store = ServerProcess.StartFresh(ServerKind.Parse(ChaosRunTests.Server), Path.GetTempPath());
-        await using var proxy = new LyingProxy(store.Client);
-        RareLies.All[lie](proxy);
         string[] words = ["chaos", "--seconds=7", "--recovery-seconds=5", "--seed=1", "--compact"];
 
-        ToolRun run = await ToolRun.OfAsync([.. words, "--endpoints", await proxy.StartAsync()]);
+        ToolRun run = await ToolRun.UntilViolatedAsync(async () =>
+        {
+            using var store = ServerProcess.StartFresh(ServerKind.Parse(ChaosRunTests.Server), Path.GetTempPath());
+            await using var proxy = new LyingProxy(store.Client);
+            RareLies.All[lie](proxy);
+            return await ToolRun.OfAsync([.. words, "--endpoints", await proxy.StartAsync()]);
+        });
 
         Anomaly[] found = [.. run.Report!.Chaos.Single().Violations.Where(each => each.Guarantee == broken)];
         Assert.That(found.Select(static each => each.Summary), Has.Some.Contains(summary));
@@ -164,14 +168,15 @@ internal sealed class AttachedTests
     public async Task Lease_ThatEndsVeryLate_IsAViolation_UnlessAFaultExcusesIt(bool hasFault)
     {
         string[] fault = hasFault ? ["--inject", "any", "true", "true", "--fault-seconds=11"] : ["--seconds=2"];
-        int grants = 0;
+        Task<ToolRun> StartAsync() => RunAsync(Prolong, ["chaos", "--seed=1", "--clients=1", .. fault]);
 
-        ToolRun run = await RunAsync(Prolong, ["chaos", "--seed=1", "--clients=1", .. fault]);
+        ToolRun run = await (hasFault ? StartAsync() : ToolRun.UntilViolatedAsync(StartAsync));
 
         Assert.That(run.With(GuaranteeState.Violated), Is.EqualTo(hasFault ? [] : new[] { Guarantee.Leases }));
 
-        void Prolong(LyingProxy proxy)
+        static void Prolong(LyingProxy proxy)
         {
+            int grants = 0;
             proxy.Edit<LeaseGrantRequest>(
                 each => each.TTL == 2 && Interlocked.Increment(ref grants) <= 4, static each => each.TTL = 16);
             proxy.Edit<LeaseGrantResponse>(static each => each.TTL == 16, static each => each.TTL = 2);

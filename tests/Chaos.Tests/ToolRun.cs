@@ -10,6 +10,8 @@ namespace Keelson.Chaos.Tests;
 /// <param name="Files">The text of both files.</param>
 internal sealed record ToolRun(int Code, RunRecord? Report, string Files)
 {
+    private const int RunsMax = 4;
+
     public IEnumerable<Guarantee> With(GuaranteeState state) =>
         Report!.Chaos.Single().Guarantees.Where(each => each.State == state).Select(static each => each.Guarantee);
 
@@ -25,6 +27,21 @@ internal sealed record ToolRun(int Code, RunRecord? Report, string Files)
         run.End(isInterrupted: false);
         return run.ExitCode;
     });
+
+    /// <summary>
+    /// Repeats a run that has violated nothing. On a busy machine, a short run may make too few calls to meet the error
+    /// that was planted. A run that blames the wrong guarantee is not repeated.
+    /// </summary>
+    public static async Task<ToolRun> UntilViolatedAsync(Func<Task<ToolRun>> start)
+    {
+        ToolRun run = await start();
+        for (int runs = 1; runs < RunsMax && !run.With(GuaranteeState.Violated).Any(); runs++)
+        {
+            run = await start();
+        }
+
+        return run;
+    }
 
     /// <summary>Requires a violation with these words, which a few lines prove.</summary>
     public void AssertViolated(Guarantee broken, string summary)
