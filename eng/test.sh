@@ -88,14 +88,15 @@ part_simulation() {
     check "the simulation of new seeds" dotnet "$(output_folder Keelson.Simulation)/Keelson.Simulation.dll" 120
 }
 
-# All tests that start the program run again, with the one that users get.
+# All tests that start the program run again, with the one that users get. The slow part has used it already.
 part_native() {
     local -x KEELSON_PROGRAM=$PWD/out/keelson/keelson
     local suites suite_seconds_max=4800
     provide_native_program
     provide_release
     mapfile -t suites < <(suites_with "$(category Native)|KEELSON_PROGRAM")
-    run_suites '(cat == Native || cat == Basic || cat == Long || cat == System) && cat != Arm64' "${suites[@]}"
+    run_suites '(cat == Native || cat == Basic || cat == Long || cat == System) && cat != Arm64 && cat != Slow' \
+        "${suites[@]}"
 }
 
 part_packages() {

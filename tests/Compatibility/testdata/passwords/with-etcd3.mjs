@@ -6,7 +6,9 @@ const [path, address, authority] = process.argv.slice(2);
 const { Etcd3 } = (await import(path)).default;
 
 const credentials = { rootCertificate: readFileSync(authority) };
-const connect = auth => new Etcd3({ hosts: `https://${address}`, credentials, auth });
+// gRPC would send the IP address as the server's name in TLS, which Node.js 26 refuses.
+const grpcOptions = { "grpc.ssl_target_name_override": "localhost" };
+const connect = auth => new Etcd3({ hosts: `https://${address}`, credentials, auth, grpcOptions });
 const show = (title, ...values) => console.log(`${title}:`, ...values);
 
 async function attempt(title, action) {
