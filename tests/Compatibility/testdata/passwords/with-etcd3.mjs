@@ -7,8 +7,8 @@ const { Etcd3 } = (await import(path)).default;
 
 const credentials = { rootCertificate: readFileSync(authority) };
 // gRPC would send the IP address as the server's name in TLS, which Node.js 26 refuses.
-const grpcOptions = { "grpc.ssl_target_name_override": "localhost" };
-const connect = auth => new Etcd3({ hosts: `https://${address}`, credentials, auth, grpcOptions });
+const hosts = `https://${address.replace("127.0.0.1", "localhost")}`;
+const connect = auth => new Etcd3({ hosts, credentials, auth });
 const show = (title, ...values) => console.log(`${title}:`, ...values);
 
 async function attempt(title, action) {
